@@ -35,9 +35,11 @@ final class DeadLetterQueueCreator {
     /** High enough to exclude the queue from most policies that are added later. */
     private static final int MIN_PRIORITY = 1000;
 
+    private static final String POLICY_PREFIX = "keep-";
+
     private static final PolicyOperations POLICIES = PolicyOperations.forPath("policies");
     private static final List<String> KEPT_KEYS =
-            List.of(PolicyKey.HA_MIN_IN_SYNC.key(), PolicyKey.HA_PROMOTE_ON_FAILURE.key());
+            PolicyPreset.FAILOVER_KEYS.stream().map(PolicyKey::key).toList();
 
     /** The keys with which the queue would retry its messages, and dead-letter them to itself. */
     private static final Pattern RETRY_KEY = Pattern.compile("^(dead-letter|delayed-retry|delivery)-");
@@ -48,6 +50,13 @@ final class DeadLetterQueueCreator {
     DeadLetterQueueCreator(BrokerQueries queries, BrokerCommands commands) {
         this.queries = queries;
         this.commands = commands;
+    }
+
+    /** Whether a policy is one that this class has created to keep other policies away from a queue. */
+    static boolean isIsolating(PolicyView policy) {
+        return policy.name().startsWith(POLICY_PREFIX)
+                && policy.priority() >= MIN_PRIORITY
+                && policy.pattern().endsWith("$");
     }
 
     /** Creates what a valid form's exchange lacks, and returns the form, with an error if that fails. Idempotent. */
@@ -137,9 +146,9 @@ final class DeadLetterQueueCreator {
                         !policy.pattern().equals(pattern) || !policy.applyTo().equals("queues"))
                 .map(PolicyView::name)
                 .collect(Collectors.toSet());
-        String name = "keep-" + queue;
+        String name = POLICY_PREFIX + queue;
         for (int suffix = 2; taken.contains(name) || name.equals(form.name()); suffix++) {
-            name = "keep-" + queue + "-" + suffix;
+            name = POLICY_PREFIX + queue + "-" + suffix;
         }
         return name;
     }

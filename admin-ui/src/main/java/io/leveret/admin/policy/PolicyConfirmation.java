@@ -1,57 +1,46 @@
 package io.leveret.admin.policy;
 
+import io.leveret.admin.web.page.EffectList;
 import io.leveret.admin.web.text.Json;
-import io.leveret.model.control.PolicyPreview;
-import io.leveret.model.control.SettingsChange;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.springframework.util.DigestUtils;
 
 /**
  * Records which policy and which effects the user has confirmed. It is sent in a hidden field, because the form stays
  * editable after the prompt. This guards against mistakes, not attacks: the API can save any policy.
  *
- * @param policy a digest of the form, and of the changes of settings that it was warned of
- * @param counts the displayed numbers of affected queues and mirrors. Byte counts are too volatile to include.
+ * @param policy a digest of the form, and of the keys of other policies that it displaces or overrides
+ * @param moves its byte count is too volatile to compare
  */
-record PolicyConfirmation(String policy, List<Integer> counts) {
+record PolicyConfirmation(String policy, ReplicaMoves moves, EffectList effects) {
+    private static final Pattern ENCODED = Pattern.compile("(\\w+)_([0-9]{1,9})_([0-9]{1,9})_(.*)");
 
-    /** Creates the confirmation for a form, which must have passed validation. */
-    static PolicyConfirmation of(PolicyForm form, @Nullable PolicyPreview effects) {
-        List<SettingsChange> warnings = effects == null ? List.of() : PreviewPanel.warnings(effects);
-        List<String> keys = warnings.stream()
-                .map(change -> change.keys().toString())
+    static PolicyConfirmation of(PolicyDraft draft) {
+        PolicyForm form = draft.form();
+        List<String> overridden = draft.sideEffects().stream()
+                .map(effect -> effect.keys().toString())
                 .sorted()
                 .toList();
-        int warned = warnings.stream().mapToInt(SettingsChange::count).sum();
-        String json = Json.serialize(List.of(form.vhost(), form.name(), form.body(), keys));
+        String json = Json.serialize(List.of(form.vhost(), form.name(), form.body(), draft.displacedKeys(), overridden));
         return new PolicyConfirmation(
-                DigestUtils.md5DigestAsHex(json.getBytes(StandardCharsets.UTF_8)),
-                effects == null
-                        ? List.of()
-                        : Stream.concat(
-                                        Stream.of(
-                                                effects.leadersMoved(),
-                                                effects.mirrorsDropped(),
-                                                effects.lessSafe(),
-                                                warned),
-                                        PolicyRisk.all(effects).stream().map(PolicyRisk::count))
-                                .toList());
+                DigestUtils.md5DigestAsHex(json.getBytes(StandardCharsets.UTF_8)), draft.moves(), draft.effects());
     }
 
     /** Returns the value for the hidden field. */
     String encode() {
-        return policy + counts.stream().map(count -> "." + count).collect(Collectors.joining());
+        return policy + "_" + moves.leadersMoved() + "_" + moves.mirrorsDropped() + "_" + effects.token();
     }
 
     /** Whether the user has already confirmed this policy, with previewed effects no smaller than the current ones. */
     boolean isCoveredBy(String submitted) {
-        String[] parts = submitted.split("\\.", -1);
-        return submitted.matches(policy + "(\\.[0-9]{1,9}){" + counts.size() + "}")
-                && IntStream.range(0, counts.size()).allMatch(i -> counts.get(i) <= Integer.parseInt(parts[i + 1]));
+        Matcher agreed = ENCODED.matcher(submitted);
+        return agreed.matches()
+                && agreed.group(1).equals(policy)
+                && moves.leadersMoved() <= Integer.parseInt(agreed.group(2))
+                && moves.mirrorsDropped() <= Integer.parseInt(agreed.group(3))
+                && effects.isCoveredBy(agreed.group(4));
     }
 }

@@ -8,15 +8,19 @@ import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.view.PolicyView;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The values and validation errors of the "Add / update a policy" form. A row's type is derived from its key, because
  * policies allow only known keys. Immutable: each action returns a new form.
+ *
+ * @param priority empty if {@link PriorityChooser} is to choose it
  */
 public record PolicyForm(
         String vhost,
@@ -34,6 +38,7 @@ public record PolicyForm(
     static final String PATTERN_FIELD = "e-pat";
     static final String PRIORITY_FIELD = "e-prio";
     static final String FIRST_VALUE_FIELD = "e-v1";
+    static final String DEFAULT_PRIORITY = "0";
 
     private static final int MAX_ROWS = 100;
 
@@ -52,11 +57,15 @@ public record PolicyForm(
 
     /** Creates an empty form with three blank rows, which is enough for a typical mirroring policy. */
     static PolicyForm empty(String vhost, String applyTo) {
-        return new PolicyForm(vhost, "", "", applyTo, "0", List.of(blankRow(), blankRow(), blankRow()), List.of());
+        return new PolicyForm(vhost, "", "", applyTo, DEFAULT_PRIORITY, List.of(blankRow(), blankRow(), blankRow()), List.of());
     }
 
     static String exactPattern(String name) {
-        return "^" + name.replaceAll("[\\p{Punct}&&[^-_]]", "\\\\$0") + "$";
+        return "^" + escape(name) + "$";
+    }
+
+    private static String escape(String name) {
+        return name.replaceAll("[\\p{Punct}&&[^-_]]", "\\\\$0");
     }
 
     static PolicyForm of(PolicyView policy) {
@@ -92,7 +101,7 @@ public record PolicyForm(
                 fields.getOrDefault("name", ""),
                 fields.getOrDefault("pattern", ""),
                 fields.getOrDefault("apply-to", "queues"),
-                fields.getOrDefault("priority", "0").strip(),
+                fields.getOrDefault("priority", DEFAULT_PRIORITY).strip(),
                 rows,
                 List.of());
     }
@@ -128,7 +137,7 @@ public record PolicyForm(
     }
 
     /** Returns a copy in which the given keys have the other form's values, where it has any. */
-    PolicyForm withValuesOf(PolicyForm other, PolicyKey... keys) {
+    PolicyForm withValuesOf(PolicyForm other, List<PolicyKey> keys) {
         Map<String, DefinitionRow> kept = new LinkedHashMap<>();
         for (PolicyKey key : keys) {
             other.value(key).ifPresent(value -> kept.put(key.key(), DefinitionRow.of(key.key(), value)));
@@ -137,8 +146,21 @@ public record PolicyForm(
                 rows.stream().map(row -> kept.getOrDefault(row.key(), row)).toList());
     }
 
-    PolicyForm without(List<String> keys) {
-        return withRows(rows.stream().filter(row -> !keys.contains(row.key())).toList());
+    PolicyForm without(List<PolicyKey> keys) {
+        List<String> names = keys.stream().map(PolicyKey::key).toList();
+        return withRows(rows.stream().filter(row -> !names.contains(row.key())).toList());
+    }
+
+    /** Returns a copy whose pattern no longer matches these names. */
+    PolicyForm excluding(Collection<String> names) {
+        String lookahead = names.stream().map(PolicyForm::escape).collect(Collectors.joining("|", "^(?!(?:", ")$)"));
+        boolean isAnchored = pattern.startsWith("^") && !pattern.contains("|");
+        String rest = isAnchored ? pattern.substring(1) : pattern.equals(".*") ? "" : ".*?(?:" + pattern + ")";
+        return new PolicyForm(vhost, name, lookahead + rest, applyTo, priority, rows, faults);
+    }
+
+    PolicyForm withPriority(String newPriority) {
+        return new PolicyForm(vhost, name, pattern, applyTo, newPriority, rows, faults);
     }
 
     PolicyForm withApplyTo(String newApplyTo) {
@@ -186,7 +208,8 @@ public record PolicyForm(
         }
         PolicyValidation.checkPolicyPattern(pattern)
                 .ifPresent(error -> errors.add(new FieldError(PATTERN_FIELD, ErrorMessages.inWords(error))));
-        if (!priority.matches("-?[0-9]{1,9}")) {
+        if (!priority.isEmpty()
+                && !(priority.matches("-?[0-9]{1,10}") && Math.abs(Long.parseLong(priority)) <= Integer.MAX_VALUE)) {
             errors.add(new FieldError(PRIORITY_FIELD, "Priority: must be a whole number."));
         }
         List<DefinitionRow> validated = new ArrayList<>();
@@ -255,8 +278,8 @@ public record PolicyForm(
         return name.isEmpty() && pattern.isEmpty() && !hasKeys();
     }
 
-    /** Returns the body of the control API request. The form must be valid. */
-    Map<String, Object> body() {
+    /** Returns the policy of a valid form. An open priority counts as 0. */
+    PolicyView toPolicy() {
         Map<String, Object> definition = new LinkedHashMap<>();
         for (DefinitionRow row : rows) {
             if (!row.isEmpty()) {
@@ -267,11 +290,18 @@ public record PolicyForm(
                 }
             }
         }
+        int number = priority.isEmpty() ? 0 : Integer.parseInt(priority);
+        return new PolicyView(vhost, name, pattern, applyTo, definition, number, null);
+    }
+
+    /** Returns the body of the control API request. The form must be valid. */
+    Map<String, Object> body() {
+        PolicyView policy = toPolicy();
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("pattern", pattern);
         body.put("apply-to", applyTo);
-        body.put("priority", Integer.valueOf(priority));
-        body.put("definition", definition);
+        body.put("priority", policy.priority());
+        body.put("definition", policy.definition());
         return body;
     }
 

@@ -4,10 +4,14 @@ import io.leveret.model.definition.PolicyKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The tasks, keys and descriptions that the form of a policy or an operator policy offers. */
-public record PolicyHints(boolean isOperator) {
+/**
+ * The tasks, keys and descriptions that the form of a policy or an operator policy offers.
+ *
+ * @param dataNodes the number of nodes that are not witnesses
+ */
+public record PolicyHints(boolean isOperator, long dataNodes) {
     public List<PolicyPreset> presets() {
-        return isOperator ? List.of() : List.of(PolicyPreset.values());
+        return isOperator ? List.of() : PolicyPreset.offeredFor(dataNodes);
     }
 
     /** Returns the accepted keys that have an effect. */
@@ -33,6 +37,15 @@ public record PolicyHints(boolean isOperator) {
             return "Where should failed messages go?";
         }
         return key == PolicyKey.DEDUPLICATION_HEADER ? "What do publishers set to identify a message?" : "";
+    }
+
+    /** Says what it means that a task omits a key whose feature flag is disabled. */
+    public String consequenceOfOmitting(PolicyKey key) {
+        return switch (key) {
+            case INHERIT -> "Only one policy applies to a queue, so it must have all keys, including those for mirroring.";
+            case DEAD_LETTER_REASONS -> "Expired messages, and those over a length limit, also become dead letters.";
+            default -> "Restarting a consumer counts as a failed attempt for the messages that it holds.";
+        };
     }
 
     public boolean offersQueueFor(String name) {

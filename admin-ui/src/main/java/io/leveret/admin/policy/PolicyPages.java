@@ -5,28 +5,31 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.security.SignedInUser;
-import io.leveret.admin.web.form.DefinitionRow;
+import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.TableList;
+import io.leveret.admin.web.text.ErrorMessages;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
+import io.leveret.model.NodeRole;
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.api.QueueOperations;
 import io.leveret.model.api.Tag;
-import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.PolicyUsage;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.view.FeatureView;
 import io.leveret.model.view.PolicyView;
+import io.leveret.model.view.QueueView;
 import jakarta.servlet.http.HttpServletRequest;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.ui.Model;
@@ -43,6 +46,14 @@ class PolicyPages {
     private static final String PATH_PATTERN = "{path:policies|operator-policies}";
     private static final String POLICIES = "policies";
     private static final String VIEW = "policy/list";
+    private static final Set<String> SAVING_ACTIONS = Set.of(
+            "save",
+            "confirm",
+            PolicyRemedy.INHERIT,
+            PolicyRemedy.RAISE,
+            PolicyRemedy.KEEP_EXCHANGE,
+            PolicyRemedy.EXCLUDE,
+            PolicyRemedy.DROP_OLDEST);
 
     private static final TableList.Columns<PolicyRow> COLUMNS = new TableList.Columns<>(
             Map.of(
@@ -94,46 +105,41 @@ class PolicyPages {
     }
 
     /** Returns a form that adds retries on top of the policies of one queue, or to a copy if it cannot inherit. */
-    private PolicyForm retryForm(String vhost, String queue, Model model) {
-        QueueType type =
-                QueueType.of(queries.get(QueueOperations.GET.at(vhost, queue)).type());
-        PolicyStack current = PolicyStack.of(queries.get(PolicyOperations.POLICIES.listInVhost.at(vhost)), queue, type);
-        List<String> unavailable = fetchUnavailableKeys();
-        boolean inherits = !unavailable.contains(PolicyKey.INHERIT.key());
-        String name = "retry-" + queue;
+    private PolicyForm retryForm(String vhost, String name, Model model) {
+        QueueView queue = queries.get(QueueOperations.GET.at(vhost, name));
+        PolicyStack current = PolicyStack.of(
+                queries.get(PolicyOperations.POLICIES.listInVhost.at(vhost)), name, QueueType.of(queue.type()));
+        List<PolicyKey> unavailable = fetchUnavailableKeys();
+        String policy = "retry-" + name;
+        boolean exists = current.contains(policy);
         Map<String, Object> keys = current.definition();
-        if (current.contains(name)) {
-            keys = queries.get(PolicyOperations.POLICIES.get.at(vhost, name)).definition();
-        } else if (inherits) {
-            // Dead letters keep going where they are expected.
-            keys.keySet()
-                    .retainAll(List.of(PolicyKey.DEAD_LETTER_EXCHANGE.key(), PolicyKey.DEAD_LETTER_ROUTING_KEY.key()));
+        boolean hasExchange = keys.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.key())
+                || queue.arguments().containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.argument());
+        if (exists) {
+            keys = queries.get(PolicyOperations.POLICIES.get.at(vhost, policy)).definition();
+        } else if (!unavailable.contains(PolicyKey.INHERIT)) {
+            keys.clear();
         }
-        model.addAttribute("createsQueue", !keys.containsKey(PolicyKey.DEAD_LETTER_EXCHANGE.key()));
-        PolicyForm form = PolicyForm.of(new PolicyView(
-                vhost, name, PolicyForm.exactPattern(queue), "queues", keys, current.priority() + 1, null));
-        return omit(unavailable, PolicyPreset.RETRY.applyTo(form, current.contains(name)), model);
+        PolicyForm before = PolicyForm.of(new PolicyView(
+                vhost, policy, PolicyForm.exactPattern(name), "queues", keys, current.priority() + 1, null));
+        PolicyForm form = PolicyPreset.RETRY.applyTo(before, exists).withPriority(before.priority());
+        model.addAttribute("createsQueue", !hasExchange);
+        return omit(unavailable, hasExchange ? PolicyPreset.keepDeadLettering(form, before) : form, model);
     }
 
     /** Returns the optional keys of presets that the cluster refuses until all nodes are upgraded. */
-    private List<String> fetchUnavailableKeys() {
+    private List<PolicyKey> fetchUnavailableKeys() {
         List<String> enabled = queries.find(ClusterOperations.LIST_FEATURES.at()).orElse(List.of()).stream()
                 .filter(flag -> flag.state().equals("enabled"))
                 .map(FeatureView::name)
                 .toList();
-        return Stream.of(PolicyKey.INHERIT, PolicyKey.DELIVERY_COUNT_MODE)
+        return Stream.of(PolicyKey.INHERIT, PolicyKey.DELIVERY_COUNT_MODE, PolicyKey.DEAD_LETTER_REASONS)
                 .filter(key -> !enabled.contains(key.featureFlag()))
-                .map(PolicyKey::key)
                 .toList();
     }
 
-    private static PolicyForm omit(List<String> keys, PolicyForm form, Model model) {
-        model.addAttribute(
-                "omittedKeys",
-                form.rows().stream()
-                        .map(DefinitionRow::key)
-                        .filter(keys::contains)
-                        .toList());
+    private static PolicyForm omit(List<PolicyKey> keys, PolicyForm form, Model model) {
+        model.addAttribute("omittedKeys", keys.stream().filter(form::has).toList());
         return form.without(keys);
     }
 
@@ -177,11 +183,11 @@ class PolicyPages {
         } else if (fields.getOrDefault("remove", "").matches("[0-9]{1,9}")) {
             form = form.remove(Integer.parseInt(fields.getOrDefault("remove", "")));
         }
-        if ("keep".equals(fields.get("do"))) {
-            return save(path, form.add(PolicyKey.INHERIT + "=true"), "", frame, request, model, flash);
-        }
         String action = fields.getOrDefault("do", "");
-        if (!action.equals("save") && !action.equals("confirm")) {
+        if (action.equals(PolicyRemedy.KEEP_EXCHANGE)) {
+            model.addAttribute("createsQueue", false);
+        }
+        if (!SAVING_ACTIONS.contains(action)) {
             model.addAttribute(
                     "focus",
                     PolicyPreset.named(fields.getOrDefault("add", "")).isPresent()
@@ -189,67 +195,77 @@ class PolicyPages {
                             : form.nextField());
             return page(new EditorState(path, form, preview(path, form, frame, model)), frame, request, model);
         }
-        String confirmation = action.equals("confirm") ? fields.getOrDefault("agreed", "") : "";
-        return save(path, form, confirmation, frame, request, model, flash);
+        String agreed = action.equals("confirm") ? fields.getOrDefault(Confirmation.AGREED, "") : "";
+        form = applyRemedy(action, form).validate(!path.equals(POLICIES));
+        PreviewPanel panel = PreviewPanel.note("Correct the form to see a preview.");
+        try {
+            if (!form.isFaulty()) {
+                PolicyPreviewer previewer = previewer(path, model);
+                if (action.equals(PolicyRemedy.EXCLUDE)) {
+                    form = previewer.excludeSideEffects(previewer.preview(form));
+                }
+                PolicyDraft draft = previewer.preview(form);
+                panel = PreviewPanel.of(draft, frame.cluster());
+                if (!prompt(draft, agreed, model)) {
+                    PolicyForm saved = save(path, draft, previewer.createsQueue(), flash);
+                    if (!saved.isFaulty()) {
+                        return "redirect:/" + path;
+                    }
+                    form = saved.withPriority(form.priority());
+                }
+            }
+        } catch (BrokerRefusedException e) {
+            form = form.withRefusal(e);
+        }
+        return page(new EditorState(path, form, panel), frame, request, model);
     }
 
-    @SuppressWarnings("ParameterNumber") // Spring passes request data as parameters
-    private String save(
-            String path,
-            PolicyForm submitted,
-            String confirmation,
-            PageFrame frame,
-            HttpServletRequest request,
-            Model model,
-            RedirectAttributes flash) {
-        PolicyForm form = submitted.validate(!path.equals(POLICIES));
-        if (form.isFaulty()) {
-            return page(
-                    new EditorState(path, form, PreviewPanel.note("Correct the form to see a preview.")),
-                    frame,
-                    request,
-                    model);
+    private static PolicyForm applyRemedy(String action, PolicyForm form) {
+        return switch (action) {
+            case PolicyRemedy.INHERIT -> form.add(PolicyKey.INHERIT + "=true");
+            case PolicyRemedy.RAISE -> form.add(PolicyKey.INHERIT + "=true").withPriority("");
+            case PolicyRemedy.KEEP_EXCHANGE -> form.without(PolicyPreset.DEAD_LETTER_KEYS);
+            case PolicyRemedy.DROP_OLDEST -> form.without(List.of(PolicyKey.OVERFLOW));
+            default -> form;
+        };
+    }
+
+    /** Adds the confirmation to the page and returns true, unless the draft needs none or the user has given it. */
+    private boolean prompt(PolicyDraft draft, String agreed, Model model) {
+        boolean collectsAllReasons = createsQueue(model)
+                && draft.isNew()
+                && draft.form().has(PolicyKey.DELIVERY_LIMIT)
+                && fetchUnavailableKeys().contains(PolicyKey.DEAD_LETTER_REASONS)
+                && !draft.form().has(PolicyKey.DEAD_LETTER_REASONS);
+        PolicyConfirmation required = PolicyConfirmation.of(draft);
+        if (!(draft.needsConfirmation() || collectsAllReasons) || required.isCoveredBy(agreed)) {
+            return false;
         }
-        PolicyPreview effects = null;
-        PreviewPanel preview;
-        try {
-            effects = fetchPreview(path, form, model);
-            preview = PreviewPanel.of(effects, form.name(), frame.cluster());
-        } catch (BrokerRefusedException e) {
-            preview = PreviewPanel.forRefusal(e);
-            // The preview was rejected as invalid, so saving the policy would fail too.
-            if (e.status() == 400) {
-                return page(new EditorState(path, form.withRefusal(e), preview), frame, request, model);
-            }
-        }
-        PolicyConfirmation required = PolicyConfirmation.of(form, effects);
-        if (preview.needsConfirmation() && !required.isCoveredBy(confirmation)) {
-            model.addAttribute("confirm", preview.confirmation());
-            model.addAttribute("agreed", required.encode());
-            model.addAttribute("isAskedAgain", !confirmation.isEmpty());
-            return page(new EditorState(path, form, preview), frame, request, model);
-        }
-        boolean createsQueue = request.getParameter(DeadLetterQueueCreator.FIELD) != null;
-        form = createsQueue ? deadLetterQueues.create(form) : form;
-        if (form.isFaulty()) {
-            return page(new EditorState(path, form, preview), frame, request, model);
-        }
-        try {
+        model.addAttribute("confirm", draft.confirmationLabel());
+        model.addAttribute("agreed", required.encode());
+        model.addAttribute("isAskedAgain", !agreed.isEmpty());
+        model.addAttribute("remedies", PolicyRemedy.offeredFor(draft));
+        model.addAttribute("collectsAllReasons", collectsAllReasons);
+        return true;
+    }
+
+    /** Saves the policy, and returns its form, with an error if its dead-letter queue could not be created. */
+    private PolicyForm save(String path, PolicyDraft draft, boolean createsQueue, RedirectAttributes flash) {
+        PolicyForm form = createsQueue ? deadLetterQueues.create(draft.form()) : draft.form();
+        if (!form.isFaulty()) {
             commands.apply(PolicyOperations.forPath(path)
                     .save
                     .at(form.vhost(), form.name())
                     .withBody(form.body()));
-        } catch (BrokerRefusedException e) {
-            return page(new EditorState(path, form.withRefusal(e), preview), frame, request, model);
+            String text = "Policy " + Formats.qualified(form.name(), form.vhost()) + " is saved. "
+                    + (draft.isPriorityChosen() && !form.priority().equals(PolicyForm.DEFAULT_PRIORITY)
+                            ? "It has priority " + form.priority() + ". "
+                            : "")
+                    + (createsQueue ? deadLetterQueues.describeResult(form) : "");
+            PolicyNotice.flash(
+                    text.strip(), draft.effects(), Paths.history(kind(path), form.vhost(), form.name()), flash);
         }
-        String target = createsQueue ? deadLetterQueues.describeResult(form) : "";
-        String shortfalls = effects == null ? "" : String.join(" ", PreviewPanel.shortfalls(effects));
-        flash.addFlashAttribute(
-                "done",
-                ("Policy " + Formats.qualified(form.name(), form.vhost()) + " is saved. " + target + shortfalls)
-                        .strip());
-        flash.addFlashAttribute("doneLink", Paths.history(kind(path), form.vhost(), form.name()));
-        return "redirect:/" + path;
+        return form;
     }
 
     /** The state of the form and its preview, which are displayed next to the list. */
@@ -278,7 +294,10 @@ class PolicyPages {
                         .anyMatch(row -> row.name().equals(editor.form().name())
                                 && row.policy().vhost().equals(editor.form().vhost())));
         model.addAttribute("preview", editor.preview());
-        model.addAttribute("hints", new PolicyHints(isOperator));
+        long dataNodes = frame.cluster().nodes().stream()
+                .filter(node -> node.role() != NodeRole.WITNESS)
+                .count();
+        model.addAttribute("hints", new PolicyHints(isOperator, dataNodes));
         model.addAttribute("mayChange", frame.user().has(isOperator ? Tag.ADMINISTRATOR : Tag.POLICYMAKER));
         return VIEW;
     }
@@ -293,20 +312,18 @@ class PolicyPages {
                     "Not complete yet: " + validated.faults().get(0).sentence());
         }
         try {
-            return PreviewPanel.of(fetchPreview(path, form, model), form.name(), frame.cluster());
+            return PreviewPanel.of(previewer(path, model).preview(form), frame.cluster());
         } catch (BrokerRefusedException e) {
-            return PreviewPanel.forRefusal(e);
+            return PreviewPanel.note("No preview: " + ErrorMessages.inWords(e.error().reason()));
         }
     }
 
-    private PolicyPreview fetchPreview(String path, PolicyForm form, Model model) {
-        Map<String, Object> draft = new LinkedHashMap<>(form.body());
-        draft.put("vhost", form.vhost());
-        draft.put("name", form.name());
-        if (Boolean.TRUE.equals(model.getAttribute("createsQueue"))) {
-            draft.put(PolicyOperations.CREATES_QUEUE, true);
-        }
-        return queries.get(PolicyOperations.forPath(path).preview.at().withBody(draft));
+    private PolicyPreviewer previewer(String path, Model model) {
+        return new PolicyPreviewer(queries, PolicyOperations.forPath(path), createsQueue(model));
+    }
+
+    private static boolean createsQueue(Model model) {
+        return Boolean.TRUE.equals(model.getAttribute("createsQueue"));
     }
 
     private static @Nullable PolicyUsage usageOf(PolicyView policy, List<PolicyUsage> usage) {

@@ -20,17 +20,21 @@ record PolicyStack(List<PolicyDefinition> policies) {
     static PolicyStack of(List<PolicyView> all, String queue, QueueType type) {
         List<PolicyDefinition> matching = all.stream()
                 .filter(policy -> matches(policy.pattern(), queue))
-                .map(policy -> new PolicyDefinition(
-                        new VhostName(policy.vhost()),
-                        policy.name(),
-                        policy.pattern(),
-                        ApplyTo.of(policy.applyTo()).orElse(ApplyTo.ALL),
-                        policy.priority(),
-                        policy.definition()))
+                .map(PolicyStack::toDefinition)
                 .filter(type::accepts)
                 .sorted(PolicyInheritance.PRECEDENCE)
                 .toList();
         return new PolicyStack(matching.subList(0, PolicyInheritance.depth(matching)));
+    }
+
+    static PolicyDefinition toDefinition(PolicyView policy) {
+        return new PolicyDefinition(
+                new VhostName(policy.vhost()),
+                policy.name(),
+                policy.pattern(),
+                ApplyTo.of(policy.applyTo()).orElse(ApplyTo.ALL),
+                policy.priority(),
+                policy.definition());
     }
 
     /** As on a node, a pattern that another release stored and this one cannot compile matches nothing. */

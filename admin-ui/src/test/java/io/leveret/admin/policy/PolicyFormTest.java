@@ -3,14 +3,19 @@ package io.leveret.admin.policy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.web.form.DefinitionRow;
+import io.leveret.admin.web.text.Json;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.PolicyValues;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PolicyFormTest {
     @Test
@@ -162,6 +167,46 @@ class PolicyFormTest {
         assertThat(form.value(PolicyKey.DEAD_LETTER_EXCHANGE)).contains("a;b=c");
         assertThat(form.nextFieldAfterTask()).isEqualTo("e-v1");
         assertThat(form.has(PolicyKey.INHERIT)).isFalse();
+        assertThat(form.has(PolicyKey.DEAD_LETTER_REASONS)).isFalse();
+        assertThat(form.has(PolicyKey.DEAD_LETTER_STRATEGY)).isFalse();
+    }
+
+    @Test
+    void aPresetOpensOnlyTheDefaultPriorityOfANewPolicy() {
+        PolicyForm typed = form(row("max-length", "5"));
+
+        assertThat(PolicyPreset.LIMIT.applyTo(typed, false).priority()).isEqualTo("7");
+        assertThat(PolicyPreset.LIMIT.applyTo(typed.withPriority("0"), true).priority()).isEqualTo("0");
+        assertThat(PolicyPreset.LIMIT.applyTo(typed.withPriority("0"), false).priority()).isEmpty();
+    }
+
+    @Test
+    void safeMirroringComesFirstFromThreeDataNodes() {
+        assertThat(PolicyPreset.offeredFor(2)).startsWith(PolicyPreset.MIRROR_ALL, PolicyPreset.MIRROR_COUNT);
+        assertThat(PolicyPreset.offeredFor(3))
+                .startsWith(PolicyPreset.MIRROR_SAFE, PolicyPreset.MIRROR_AVAILABLE, PolicyPreset.MIRROR_COUNT);
+    }
+
+    @Test
+    void safeMirroringIsThePolicyOfTheChecklist() throws Exception {
+        PolicyForm form = PolicyPreset.MIRROR_SAFE.applyTo(form(), false);
+
+        assertThat(Files.readString(Path.of("../docs/operating/production-checklist.md")))
+                .contains(Json.serialize(form.without(List.of(PolicyKey.INHERIT)).body().get("definition")));
+        assertThat(PolicyPreset.MIRROR_COUNT.applyTo(form, false).has(PolicyKey.HA_MIN_IN_SYNC)).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"^ha\\.", ".*", "", "a\\.", "^x|^ha", "^(ha|x)", "(?i)^HA", "[rs]$", "^(?!(?:ha\\.x)$)ha"})
+    void excludingNamesKeepsAllOtherMatches(String pattern) {
+        List<String> excluded = List.of("ha.prices", "ha.(a|b)");
+        PolicyForm form = PolicyForm.of(Map.of("pattern", pattern)).excluding(excluded);
+
+        for (String name : List.of("ha.prices", "ha.(a|b)", "ha.prices2", "haxprices", "ha.a", "ha.x", "x", "other")) {
+            assertThat(PolicyStack.matches(form.pattern(), name))
+                    .as("%s on %s", form.pattern(), name)
+                    .isEqualTo(PolicyStack.matches(pattern, name) && !excluded.contains(name));
+        }
     }
 
     @Test

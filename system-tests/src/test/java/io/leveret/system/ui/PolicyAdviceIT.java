@@ -65,7 +65,7 @@ class PolicyAdviceIT {
         try (Operator operator = new Operator(cluster)) {
             operator.logsIn();
             follow(operator, "Policy own does not mirror it. Add ha-mode there.", 2, "ha-mode", "all");
-            operator.reads(".banner.ok", "own is saved", "set it to automatic");
+            operator.reads("[aria-label=Done]", "own is saved", "set it to automatic");
             follow(operator, "ha-sync-mode is manual", 3, "ha-sync-mode", "automatic");
             assertIntact();
             assertThat(queues.setting(QUEUE, "queue-mode")).isEqualTo("lazy");
@@ -97,7 +97,7 @@ class PolicyAdviceIT {
             operator.clicks("Mirror to all nodes");
             operator.reads("#edit", "Adds this policy's keys");
             operator.clicks("Add policy");
-            operator.reads(".banner.ok", "rest is saved");
+            operator.reads("[aria-label=Done]", "rest is saved");
 
             queues.assertHolds("unmatched", MirroredQueues.MESSAGES, 2);
             assertIntact();
@@ -118,12 +118,12 @@ class PolicyAdviceIT {
             operator.enters("Where should failed messages go?", "amq.fanout");
             operator.clicks("Add policy");
             operator.clicks("Save anyway");
-            operator.reads(".banner.ok", "bound queue failed, so narrow its pattern");
+            operator.reads("[aria-label=Done]", "bound queue failed, so narrow its pattern");
             setPolicy("'inherit':true,'dead-letter-exchange':'amq.fanout'");
 
             operator.opens("/policies?in=%2F&retry=" + QUEUE);
             operator.clicks("Add policy");
-            operator.reads(".banner.ok", "retry-orders is saved");
+            operator.reads("[aria-label=Done]", "retry-orders is saved");
         }
         assertThat(queues.setting(QUEUE, "dead-letter-exchange")).isEqualTo("amq.fanout");
         assertThat(queues.setting(QUEUE, "delayed-retry-type")).isEqualTo("all");
@@ -241,7 +241,7 @@ class PolicyAdviceIT {
             queues.fill("dead-letters");
 
             operator.clicks("Add policy");
-            operator.reads(".banner.ok", "retry-orders is saved");
+            operator.reads("[aria-label=Done]", "retry-orders is saved");
         } finally {
             cluster.api("DELETE", limit, "");
         }

@@ -49,7 +49,7 @@ class PolicyPageIT {
         operator.enters("Value 1", "all");
         operator.reads("#policy-preview", "queue matches, it would apply to all");
         operator.clicks("Add policy");
-        operator.reads(".banner.ok", "ha-all is saved");
+        operator.reads("[aria-label=Done]", "ha-all is saved");
         awaitMirrors(cluster, 2);
     }
 
@@ -77,11 +77,11 @@ class PolicyPageIT {
         operator.picture("policy-question");
         awaitMirrors(cluster, 2);
         operator.clicks("Delete policy, drop 2 mirrors");
-        operator.reads(".banner.ok", "is deleted");
+        operator.reads("[aria-label=Done]", "is deleted");
         operator.picture("policy-deleted");
         awaitMirrors(cluster, 0);
         operator.clicks("Undo");
-        operator.reads(".banner.ok", "is as it was before");
+        operator.reads("[aria-label=Done]", "is as it was before");
         awaitMirrors(cluster, 2);
         operator.opens("/history");
         operator.reads("main", "delete policy ha-all", "save policy ha-all");
@@ -100,7 +100,7 @@ class PolicyPageIT {
         operator.reads("#policy-preview", "1 queue loses ha-mode, which came from 'ha-all'", "gains queue-mode");
         operator.picture("policy-keep");
         operator.clicks("Keep the existing settings");
-        operator.reads(".banner.ok", "lazy is saved");
+        operator.reads("[aria-label=Done]", "lazy is saved");
         Awaitility.await()
                 .untilAsserted(() -> assertThat(cluster.get("/api/queues/%2F/" + QUEUE)
                                 .path("effective_policy_definition")

@@ -54,7 +54,7 @@ class PolicyPresetsIT {
 
     private void save(String name) {
         operator.clicks("Add policy");
-        operator.reads(".banner.ok", name + " is saved");
+        operator.reads("[aria-label=Done]", name + " is saved");
     }
 
     @Test
@@ -90,7 +90,7 @@ class PolicyPresetsIT {
         chooseTask("Two replicas", "two");
         operator.clicks("Add policy");
         operator.clicks("Save, drop 1 mirror");
-        operator.reads(".banner.ok", "two is saved");
+        operator.reads("[aria-label=Done]", "two is saved");
         queues.assertHolds(QUEUE, MESSAGES, 1);
 
         chooseTask("Mirror to all nodes", "all");
@@ -156,7 +156,7 @@ class PolicyPresetsIT {
         operator.enters("Priority", "1");
         operator.clicks("Update policy");
 
-        operator.reads(".banner.ok", "lazy is saved");
+        operator.reads("[aria-label=Done]", "lazy is saved");
         assertThat(queues.setting(QUEUE, "queue-mode")).isEqualTo("lazy");
         queues.assertHolds(QUEUE, MESSAGES, 2);
     }

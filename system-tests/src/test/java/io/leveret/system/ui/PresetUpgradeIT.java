@@ -25,7 +25,7 @@ class PresetUpgradeIT {
                 operator.clicks("Mirror to all nodes");
                 operator.reads("#edit", "omits inherit");
                 operator.clicks("Add policy");
-                operator.reads(".banner.ok", "ha-all is saved");
+                operator.reads("[aria-label=Done]", "ha-all is saved");
                 queues.fill("orders");
 
                 operator.opens("/policies?in=%2F&retry=orders");
@@ -33,7 +33,7 @@ class PresetUpgradeIT {
                 operator.clicks("Add policy");
                 // The preview of 1.2.0 warns of any delivery limit.
                 operator.clicks("Save, risk messages of 1 queue");
-                operator.reads(".banner.ok", "retry-orders is saved");
+                operator.reads("[aria-label=Done]", "retry-orders is saved");
 
                 queues.startFailingConsumer("orders");
                 cluster.restartAdmin(3);

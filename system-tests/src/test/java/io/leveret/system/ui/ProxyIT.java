@@ -49,7 +49,7 @@ class ProxyIT {
         operator.enters("Value 1", "all");
         operator.reads("#policy-preview", "queue matches, it would apply to all");
         operator.clicks("Add policy");
-        operator.reads(".banner.ok", "proxied is saved");
+        operator.reads("[aria-label=Done]", "proxied is saved");
     }
 
     private static String root(Balancer proxy) {

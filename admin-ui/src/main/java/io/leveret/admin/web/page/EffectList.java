@@ -10,7 +10,6 @@ import io.leveret.model.api.Operation.Call;
 import io.leveret.model.control.DeletionPreview;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.SettingsChange;
-import io.leveret.model.control.Severity;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +29,6 @@ import org.springframework.util.DigestUtils;
 public record EffectList(List<SettingsChange> effects, int omitted, String unknownReason) {
     private static final String UNKNOWN_TOKEN = "unknown";
     private static final int DIGEST_CHARS = 8;
-    private static final int MAX_IN_NOTICE = 3;
 
     /** One effect, formatted for display. */
     public record Row(SettingsChange effect) {
@@ -91,18 +89,6 @@ public record EffectList(List<SettingsChange> effects, int omitted, String unkno
         } catch (BrokerUnavailableException e) {
             return unknown(e);
         }
-    }
-
-    /**
-     * Returns the worst few warnings, for the flash attribute {@code doneEffects}, which travels in a cookie. The notice
-     * of a change that has any is not shown as a plain success.
-     */
-    public EffectList forNotice() {
-        List<SettingsChange> warnings = effects.stream()
-                .filter(effect -> effect.severity().isAtLeast(Severity.INEFFECTIVE))
-                .toList();
-        int shown = Math.min(warnings.size(), MAX_IN_NOTICE);
-        return new EffectList(warnings.subList(0, shown), omitted + warnings.size() - shown, unknownReason);
     }
 
     public List<Row> rows() {

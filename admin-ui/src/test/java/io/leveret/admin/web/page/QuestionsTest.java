@@ -8,6 +8,8 @@ import io.leveret.admin.fixture.WithoutBrowserTest;
 import io.leveret.model.control.QueueMoves;
 import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.WhatIf;
+import io.leveret.model.control.SettingsChange;
+import io.leveret.model.control.Severity;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that no single click loses something, and that a policy can be brought back. */
 class QuestionsTest extends WithoutBrowserTest {
@@ -96,7 +99,7 @@ class QuestionsTest extends WithoutBrowserTest {
                 .body()
                 .replaceFirst("(?s)<form method=\"get\" role=\"search\">.*?</form>", "");
         String question = press("/policies", history, "restore", "ttl").body();
-        assertThat(question).contains("would apply again", "1 mirror would be dropped");
+        assertThat(question).contains("would apply again", "drop 1 mirror");
         assertThat(page(press("/policies", question, "confirmed", "yes"))).contains("is as it was before", "60000");
         assertThat(press("/policies", history, "restore", "ttl").body())
                 .contains("The present version would be replaced: message-ttl = 60000.");
@@ -120,17 +123,18 @@ class QuestionsTest extends WithoutBrowserTest {
 
     @ParameterizedTest
     @CsvSource({
-        "limited, risk messages of 2 queues",
-        "expiring, risk deleting 2 queues",
-        "blocked, block 2 queues",
-        "weakened, weaken the mirroring of 2 queues",
-        "dead_letters_lost, lose dead letters of 2 queues",
-        "alternates_lost, lose unroutable messages of 2 exchanges"
+        "limited, 2 queues may lose messages",
+        "expiring, 2 queues will be deleted",
+        "blocked, 2 queues will nack publishes",
+        "weakened, 2 queues will have less safe mirroring",
+        "dead_letters_lost, 2 queues may lose dead letters",
+        "alternates_lost, 2 exchanges will drop unroutable messages",
+        "matched, 2 queues will not get this policy"
     })
     void aHarmfulPolicyIsNeitherSavedNorRestoredUnprompted(String harm, String cost) throws Exception {
         previewFinds(harm, 2);
-        assertThat(click(POLICY + "&do=save").body()).contains("Save, " + cost).doesNotContain("pill ok\">No queue");
-        assertThat(click("/policies?in=/&restore=p&version=%7B%7D").body()).contains("Restore policy, " + cost);
+        assertThat(click(POLICY + "&do=save").body()).contains("Save anyway", cost, "release before 1.4.0");
+        assertThat(click("/policies?in=/&restore=p&version=%7B%7D").body()).contains("Restore policy", cost);
         assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
     }
 
@@ -146,6 +150,74 @@ class QuestionsTest extends WithoutBrowserTest {
         assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
         previewFinds("mirrors_dropped", 1);
         assertThat(page(click(POLICY + confirmation))).contains("Policy p is saved.");
+    }
+
+    @ParameterizedTest
+    @EnumSource(Severity.class)
+    void theSeverityDecidesWhetherAPolicyIsConfirmedAndItsNoticeGreen(Severity severity) throws Exception {
+        previewFinds(effect("a_later_behaviour", severity, 2));
+        HttpResponse<String> response = click(POLICY + "&do=save");
+        if (severity != Severity.INFO) {
+            assertThat(response.body()).contains("needs your confirmation").containsOnlyOnce("2 queues change");
+            assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
+            response = click(POLICY + confirmation(response.body()));
+        }
+        assertThat(page(response))
+                .contains("Policy p is saved.", "2 queues change")
+                .contains(severity == Severity.INFO ? "banner ok" : "banner warn\" aria-label=\"Done");
+    }
+
+    @Test
+    void aPolicyWithoutEffectGetsNoGreenNotice() throws Exception {
+        previewFinds();
+        assertThat(page(click(POLICY + "&do=save")))
+                .contains("banner plain", "No existing queue or exchange changes.")
+                .doesNotContain("banner ok");
+        previewFinds(effect("policy_matches_nothing", Severity.INFO, 1));
+        assertThat(page(click(POLICY + "&do=save"))).contains("banner plain").doesNotContain("banner ok");
+    }
+
+    @Test
+    void confirmingOneEffectOfAPolicyDoesNotCoverAnother() throws Exception {
+        String restore = "/policies?in=/&restore=p&version=%7B%7D";
+        previewFinds(effect("refuses_publishes", Severity.OUTAGE, 2));
+        String confirmation = confirmation(click(POLICY + "&do=save").body());
+        String question = click(restore).body();
+
+        previewFinds(effect("drops_oldest", Severity.MESSAGE_LOSS, 1));
+
+        assertThat(click(POLICY + confirmation).body()).contains("has changed since you were asked");
+        assertThat(press("/policies", question, "confirmed", "yes").body()).contains("changed since you were asked");
+        assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
+    }
+
+    @Test
+    void aLimitThatMayStopRingBuffersIsConfirmedOnAnEarlierRelease() throws Exception {
+        SettingsChange.KeyChange overflow = new SettingsChange.KeyChange("overflow", null, "reject-publish", null, "p");
+        previewFinds(new SettingsChange("/", "queue", "gained", 1, List.of("q"), List.of(overflow), false, "It gains"));
+
+        assertThat(click(POLICY + "&do=save").body())
+                .contains("needs your confirmation", "1 queue may refuse publishes instead of dropping");
+    }
+
+    @Test
+    void retriesThatCannotLimitTheReasonsAreConfirmed() throws Exception {
+        previewFinds();
+
+        assertThat(click(POLICY + "&add=RETRY").body()).contains("The task omits <code>dead-letter-reasons");
+        assertThat(click(POLICY + "&key2=delivery-limit&value2=5&create-queue=on&do=save").body())
+                .contains("needs your confirmation", "will also go to the dead-letter queue");
+    }
+
+    private static SettingsChange effect(String behaviour, Severity severity, int count) {
+        return new SettingsChange(
+                "/", "queue", "changed", count, List.of(), List.of(), false, count + " queues change", behaviour, severity, List.of());
+    }
+
+    private static void previewFinds(SettingsChange... effects) {
+        NODE.on(
+                "POST /policies/preview",
+                request -> FakeNode.json(200, Map.of("changes", effects, "ties", List.of(), "queues", List.of())));
     }
 
     @Test
