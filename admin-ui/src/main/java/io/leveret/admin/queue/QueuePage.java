@@ -38,6 +38,7 @@ import io.leveret.model.control.MessageFilter;
 import io.leveret.model.control.MessageQuery;
 import io.leveret.model.control.QueueAction;
 import io.leveret.model.definition.PolicyKey;
+import io.leveret.model.definition.QueueType;
 import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.QueueFigures;
@@ -240,7 +241,7 @@ class QueuePage {
     /** Asks for a confirmation if the queue counts a requeued message as a failed delivery. */
     private static void confirmIfCounted(QueueView queue, int count, Map<String, String> fields) {
         Map<String, Object> policy = Objects.requireNonNullElse(queue.effectivePolicy(), Map.of());
-        ResolvedSettings settings = ResolvedSettings.of(queue.arguments(), policy);
+        ResolvedSettings settings = ResolvedSettings.of(QueueType.of(queue.type()), queue.arguments(), policy);
         if (!settings.applies(PolicyKey.DELIVERY_LIMIT)) {
             return;
         }

@@ -49,7 +49,13 @@ public final class ResolvedSettings {
 
     /** Resolves the settings of a queue that is neither exclusive nor internal. Its arguments select its type. */
     public static ResolvedSettings of(Map<String, ? extends @Nullable Object> arguments, Map<String, Object> policy) {
-        return new ResolvedSettings(QueueType.declaredBy(arguments), false, arguments, policy);
+        return of(QueueType.declaredBy(arguments), arguments, policy);
+    }
+
+    /** Resolves the settings of a queue of this type that is not exclusive. */
+    public static ResolvedSettings of(
+            QueueType type, Map<String, ? extends @Nullable Object> arguments, Map<String, Object> policy) {
+        return new ResolvedSettings(type, false, arguments, policy);
     }
 
     public static ResolvedSettings of(ExchangeDefinition exchange, Map<String, Object> policy) {

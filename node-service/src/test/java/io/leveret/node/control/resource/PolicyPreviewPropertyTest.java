@@ -167,6 +167,7 @@ class PolicyPreviewPropertyTest {
         List<Object> candidates =
                 new ArrayList<>(List.of(-1, 1, 2, 3, 1.5, 5_000, true, false, "a", "b", List.of("rabbit1@localhost")));
         candidates.addAll(key.type().allowedValues());
+        key.type().allowedValues().forEach(value -> candidates.add(List.of(value)));
         return pick(candidates.stream().filter(key.type()::accepts).toList());
     }
 
