@@ -225,7 +225,8 @@ class CopiedDefinitionsTest extends TwoClusters {
 
         follow(second, first);
         assertThat(copy.get())
-                .isEqualTo(Map.of("ha-mode", "all", "ha-replace-lost", false, "dead-letter-reasons", List.of("maxlen")));
+                .isEqualTo(
+                        Map.of("ha-mode", "all", "ha-replace-lost", false, "dead-letter-reasons", List.of("maxlen")));
 
         second.define(FeatureFlags.changeToEnable(Feature.POLICY_TEXT_VALUES.flag()));
         await().atMost(SOON).untilAsserted(() -> assertThat(copy.get()).containsEntry("ha-replace-lost", "false"));

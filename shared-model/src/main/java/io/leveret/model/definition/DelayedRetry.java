@@ -44,7 +44,9 @@ public record DelayedRetry(Type type, long minMillis, long maxMillis, double mul
     /** Returns the settings of a queue, or null if it delays nothing. */
     public static @Nullable DelayedRetry of(ResolvedSettings settings) {
         String type = settings.string(PolicyKey.DELAYED_RETRY_TYPE);
-        if (type == null || type.equals(DISABLED) || !(settings.value(PolicyKey.DELAYED_RETRY_MIN) instanceof Long min)) {
+        if (type == null
+                || type.equals(DISABLED)
+                || !(settings.value(PolicyKey.DELAYED_RETRY_MIN) instanceof Long min)) {
             return null;
         }
         double multiplier = settings.value(PolicyKey.DELAYED_RETRY_MULTIPLIER) instanceof Number factor

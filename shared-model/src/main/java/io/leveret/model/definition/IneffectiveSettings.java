@@ -69,7 +69,9 @@ public final class IneffectiveSettings {
     /** Returns a warning if a queue ignores the argument of this key because of its value, which is not quoted. */
     public static Optional<String> checkValue(ResolvedSettings settings, PolicyKey key) {
         return settings.hasInvalidArgument(key)
-                ? Optional.of(warning(key.hasArgument() ? key.argument() : key.key(), "it is not " + key.type().describe()))
+                ? Optional.of(warning(
+                        key.hasArgument() ? key.argument() : key.key(),
+                        "it is not " + key.type().describe()))
                 : Optional.empty();
     }
 

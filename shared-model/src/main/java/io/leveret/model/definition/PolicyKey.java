@@ -129,7 +129,8 @@ public enum PolicyKey {
 
     DELIVERY_LIMIT(define(atLeast(-1), QUORUM_QUEUES, TYPED, ARGUMENT, OPERATOR, Trait.LOWER_WINS, DISCARDS)
             .doc("How often a message may be requeued, or -1 for no limit. A classic queue also needs a retry type.")),
-    DELIVERY_COUNT_MODE(define(oneOf("all", "explicit"), QUEUES, EXTENSION, Trait.LENIENT_ARGUMENT, OPERATOR, AFFECTS_SAFETY)
+    DELIVERY_COUNT_MODE(define(
+                    oneOf("all", "explicit"), QUEUES, EXTENSION, Trait.LENIENT_ARGUMENT, OPERATOR, AFFECTS_SAFETY)
             .doc("explicit does not count or delay the messages that a cleanly closing consumer returns. Default: all.")
             .invalid("delivery count mode: {key} must be {type}")
             .flag("delivery_count_mode", Trait.REQUIRES_FLAG)),
@@ -169,8 +170,8 @@ public enum PolicyKey {
     FEDERATION_UPSTREAM_PATTERN(
             define(PolicyValueType.PATTERN, ApplyTo.ALL).doc("Federates from the upstreams whose names match.")),
 
-    CONSUMER_DISCONNECTED_TIMEOUT(
-            define(atLeast(0), QUEUES, EXTENSION).ignoredBecause("a consumer's messages are requeued when its node is down")),
+    CONSUMER_DISCONNECTED_TIMEOUT(define(atLeast(0), QUEUES, EXTENSION)
+            .ignoredBecause("a consumer's messages are requeued when its node is down")),
     TARGET_GROUP_SIZE(define(atLeast(0), QUORUM_QUEUES, TYPED, OPERATOR)
             .ignoredBecause("x-quorum-initial-group-size sets the number of copies")),
     MAX_AGE(stream(STRING, "max age", TYPED, ARGUMENT)),

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -26,8 +25,7 @@ public final class PolicyValidation {
     private static final int LINE_WIDTH = 80;
     private static final int MAX_SUGGESTIONS = 5;
 
-    private static final List<PolicyKey> MIRRORING =
-            PolicyKey.matching(PolicyKey::isMirroring);
+    private static final List<PolicyKey> MIRRORING = PolicyKey.matching(PolicyKey::isMirroring);
     private static final List<PolicyKey> FEDERATION = sorted(key -> key.key().startsWith("federation-"));
     private static final List<PolicyKey> GENERAL = sorted(key -> !MIRRORING.contains(key) && !FEDERATION.contains(key));
 
@@ -95,12 +93,12 @@ public final class PolicyValidation {
         }
         Map<PolicyKey, Object> known = new EnumMap<>(PolicyKey.class);
         List<String> unknown = new ArrayList<>();
-        new TreeMap<>(definition).forEach((name, value) -> {
+        PolicyValues.parse(definition).forEach((name, value) -> {
             PolicyKey key = PolicyKey.of(name);
             if (key == null || (isOperator && !key.has(PolicyKey.Trait.OPERATOR))) {
                 unknown.add("{" + ErlangText.of(name) + "," + ErlangText.of(value) + "}");
             } else {
-                known.put(key, key.parse(value));
+                known.put(key, value);
             }
         });
         boolean inherits = PolicyInheritance.inherits(definition);

@@ -166,8 +166,9 @@ public final class ResolvedSettings {
     private @Nullable Object argument(PolicyKey key) {
         String name = argumentName(key);
         Object value = name == null ? null : key.parse(arguments.get(name));
-        boolean isCapped = key == PolicyKey.CACHE_SIZE && 
-                (value instanceof Long || value instanceof Integer) && ((Number) value).longValue() > PolicyKey.MAX_CACHE_SIZE;
+        boolean isCapped = key == PolicyKey.CACHE_SIZE
+                && (value instanceof Long || value instanceof Integer)
+                && ((Number) value).longValue() > PolicyKey.MAX_CACHE_SIZE;
         return isCapped ? Long.valueOf(PolicyKey.MAX_CACHE_SIZE) : usable(key, value);
     }
 

@@ -27,10 +27,12 @@ class ResolvedSettingsTest {
             case NAME -> "name";
             default -> 50L;
         };
-        List<Object> invalidValues = Arrays.asList(null, 0, -1L, (byte) -1, 0.5, "x".repeat(256), List.of(), new byte[1]);
+        List<Object> invalidValues =
+                Arrays.asList(null, 0, -1L, (byte) -1, 0.5, "x".repeat(256), List.of(), new byte[1]);
         for (Object invalid : invalidValues) {
             for (Map<String, Object> policy : List.of(Map.<String, Object>of(), Map.of(key.key(), valid))) {
-                ResolvedSettings settings = ResolvedSettings.of(Collections.singletonMap(key.argument(), invalid), policy);
+                ResolvedSettings settings =
+                        ResolvedSettings.of(Collections.singletonMap(key.argument(), invalid), policy);
 
                 assertThat(settings.all())
                         .as("argument %s", invalid)
@@ -48,12 +50,18 @@ class ResolvedSettingsTest {
     void eachKeyFollowsItsRule() {
         ResolvedSettings settings = ResolvedSettings.of(
                 Map.of(
-                        "x-max-length", (byte) 5,
-                        "x-message-ttl", 900,
-                        "x-overflow", "drop-head",
-                        "x-delayed-retry-type", "all",
-                        "x-delivery-limit", -1,
-                        "x-cache-size", 2_000_000),
+                        "x-max-length",
+                        (byte) 5,
+                        "x-message-ttl",
+                        900,
+                        "x-overflow",
+                        "drop-head",
+                        "x-delayed-retry-type",
+                        "all",
+                        "x-delivery-limit",
+                        -1,
+                        "x-cache-size",
+                        2_000_000),
                 Map.of(
                         "max-length", 9L,
                         "message-ttl", 100L,
@@ -73,12 +81,14 @@ class ResolvedSettingsTest {
 
     @Test
     void omitsKeysThatTheQueueDoesNotObey() {
-        Map<String, Object> policy = Map.of("ha-mode", "all", "delivery-limit", 3L, "queue-version", 2L, "inherit", true);
+        Map<String, Object> policy =
+                Map.of("ha-mode", "all", "delivery-limit", 3L, "queue-version", 2L, "inherit", true);
 
         assertThat(ResolvedSettings.of(Map.of(), policy).all()).containsOnlyKeys(PolicyKey.HA_MODE);
         assertThat(ResolvedSettings.of(Map.of("x-queue-type", "quorum"), policy).all())
                 .containsOnlyKeys(PolicyKey.QUEUE_TYPE, PolicyKey.DELIVERY_LIMIT);
-        assertThat(ResolvedSettings.of(Map.of(), Map.of("ha-min-in-sync", 2L)).all()).isEmpty();
+        assertThat(ResolvedSettings.of(Map.of(), Map.of("ha-min-in-sync", 2L)).all())
+                .isEmpty();
     }
 
     @Test
@@ -87,7 +97,8 @@ class ResolvedSettingsTest {
         Map<String, Object> policy = Map.of("dead-letter-reasons", "delivery_limit, rejected");
 
         assertThat(ResolvedSettings.of(Map.of(), policy).deadLetterReasons()).isEmpty();
-        assertThat(ResolvedSettings.of(arguments, policy).deadLetterReasons()).containsExactly("rejected", "delivery_limit");
+        assertThat(ResolvedSettings.of(arguments, policy).deadLetterReasons())
+                .containsExactly("rejected", "delivery_limit");
         assertThat(ResolvedSettings.of(arguments, Map.of()).deadLetterReasons())
                 .containsExactly("rejected", "expired", "maxlen", "delivery_limit");
     }

@@ -67,7 +67,8 @@ final class PolicySchemas {
 
     private static ObjectNode policyValues(PolicyKey key) {
         ObjectNode typed = values(key.type());
-        return key.has(PolicyKey.Trait.EXTENSION) && !typed.path("type").asString("").equals("string")
+        return key.has(PolicyKey.Trait.EXTENSION)
+                        && !typed.path("type").asString("").equals("string")
                 ? oneOf(typed, ofType("string"))
                 : typed;
     }

@@ -51,6 +51,7 @@ record CauseResolver(DefinitionsImage image, VhostName vhost, ResolvedSettings s
                 ? image.operatorPolicies(vhost).get(name)
                 : null;
         return operatorPolicy != null
-                && value.equals(PolicyValues.canonical(operatorPolicy.definition()).get(key.key()));
+                && value.equals(
+                        PolicyValues.canonical(operatorPolicy.definition()).get(key.key()));
     }
 }

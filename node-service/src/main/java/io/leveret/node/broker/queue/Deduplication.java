@@ -63,7 +63,9 @@ public record Deduplication(String header, long cacheSize, long ttlMillis) {
     /** Returns the TTL in a message's header, which may be text, as STOMP clients must send it. Else {@link #UNSET}. */
     public static long parseTtl(@Nullable Object header) {
         Object value = PolicyKey.CACHE_TTL.parse(header);
-        return value instanceof Number millis && PolicyKey.CACHE_TTL.type().accepts(millis) ? millis.longValue() : UNSET;
+        return value instanceof Number millis && PolicyKey.CACHE_TTL.type().accepts(millis)
+                ? millis.longValue()
+                : UNSET;
     }
 
     /** Whether keys outlast their messages. Otherwise a key counts only while its message is in the queue. */

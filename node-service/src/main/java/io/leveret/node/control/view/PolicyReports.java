@@ -77,7 +77,10 @@ public final class PolicyReports {
         String alternate = PolicyKey.ALTERNATE_EXCHANGE.key();
         if (exchange.arguments().containsKey(alternate)) {
             reports.addArgument(
-                    settings, PolicyKey.ALTERNATE_EXCHANGE, alternate, exchange.arguments().get(alternate));
+                    settings,
+                    PolicyKey.ALTERNATE_EXCHANGE,
+                    alternate,
+                    exchange.arguments().get(alternate));
         }
         return new PolicyReport(List.copyOf(settings.values()), reports.matches);
     }

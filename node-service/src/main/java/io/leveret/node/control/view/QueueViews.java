@@ -217,8 +217,7 @@ public final class QueueViews {
 
     /** Returns those fields of RabbitMQ's {@code backing_queue_status} that are meaningful in Leveret. */
     private static Map<String, Object> storage(QueueDefinition queue, EffectivePolicy policy, QueueReport report) {
-        Object mode = Objects.requireNonNullElse(
-                policy.resolve(queue).string(PolicyKey.QUEUE_MODE), "default");
+        Object mode = Objects.requireNonNullElse(policy.resolve(queue).string(PolicyKey.QUEUE_MODE), "default");
         MessageStats stats = report.stats();
         Map<String, Object> status = new LinkedHashMap<>();
         status.put("mode", mode);

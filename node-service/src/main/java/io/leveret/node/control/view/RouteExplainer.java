@@ -51,8 +51,11 @@ public final class RouteExplainer {
             PolicyKey.OVERFLOW,
             PolicyKey.DELIVERY_LIMIT,
             PolicyKey.MESSAGE_DEDUPLICATION);
-    private static final List<PolicyKey> DEAD_LETTER_KEYS =
-            List.of(PolicyKey.DEAD_LETTER_EXCHANGE, PolicyKey.DEAD_LETTER_ROUTING_KEY, PolicyKey.DEAD_LETTER_STRATEGY, PolicyKey.DEAD_LETTER_REASONS);
+    private static final List<PolicyKey> DEAD_LETTER_KEYS = List.of(
+            PolicyKey.DEAD_LETTER_EXCHANGE,
+            PolicyKey.DEAD_LETTER_ROUTING_KEY,
+            PolicyKey.DEAD_LETTER_STRATEGY,
+            PolicyKey.DEAD_LETTER_REASONS);
 
     private final VirtualHost vhost;
     private final DefinitionsImage image;
@@ -203,7 +206,9 @@ public final class RouteExplainer {
         if (target == null) {
             outline.add(depth, "discarded", "Discarded", "the queue has no dead-letter exchange");
             return;
-        } else if (!reason.isAmong(QueueSettings.of(queue, policies.forQueue(image, queue).definition()).deadLetterReasons())) {
+        } else if (!reason.isAmong(
+                QueueSettings.of(queue, policies.forQueue(image, queue).definition())
+                        .deadLetterReasons())) {
             outline.add(depth, "discarded", "Discarded", "dead-letter-reasons does not include this reason");
             return;
         } else if (hops > MAX_DEAD_LETTER_HOPS || cost > MAX_COST || outline.isFull()) {

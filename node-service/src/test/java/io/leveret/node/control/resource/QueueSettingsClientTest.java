@@ -127,7 +127,9 @@ class QueueSettingsClientTest {
 
         awaitCounts(Map.of("dead_lettered", 4L));
         assertThat(takeReasons(target)).containsExactlyInAnyOrderElementsOf(REASONS);
-        assertThat(get("/queues/%2F/" + queue).path("effective_policy_definition").propertyNames())
+        assertThat(get("/queues/%2F/" + queue)
+                        .path("effective_policy_definition")
+                        .propertyNames())
                 .noneMatch(key -> key.startsWith("dead-letter-"));
         assertThat(get("/queues/%2F/" + queue + "/policies").toString())
                 .contains("the dead-letter keys of policy '" + queue + "-p' apply only with its own exchange");
@@ -162,7 +164,10 @@ class QueueSettingsClientTest {
         putPolicy("p", 0, toTarget("expired") + ",'dead-letter-strategy':'at-least-once'");
         declare(Map.of());
         publish("0");
-        eventually(() -> assertThat(get("/queues/%2F/" + queue).path("messages_dead_lettering").asLong(0)).isOne());
+        eventually(() -> assertThat(get("/queues/%2F/" + queue)
+                        .path("messages_dead_lettering")
+                        .asLong(0))
+                .isOne());
 
         putPolicy("p", 0, toTarget("rejected") + ",'dead-letter-strategy':'at-least-once'");
         channel.queueDeclare(target, true, false, false, null);
@@ -173,13 +178,17 @@ class QueueSettingsClientTest {
 
     @Test
     void delayedMessagesIgnoreTheReasons() throws Exception {
-        String everything = "{'pattern':'','apply-to':'queues','priority':-1,'definition':{'dead-letter-reasons':'maxlen'}}";
+        String everything =
+                "{'pattern':'','apply-to':'queues','priority':-1,'definition':{'dead-letter-reasons':'maxlen'}}";
         expect(201, node.ask("PUT", "/policies/%2F/everything", everything.replace('\'', '"')));
         channel.exchangeDeclare(queue, "x-delayed-message", true, false, Map.of("x-delayed-type", "fanout"));
         channel.queueBind(target, queue, "");
 
         channel.basicPublish(
-                queue, "", new AMQP.BasicProperties.Builder().headers(Map.of("x-delay", 1)).build(), new byte[0]);
+                queue,
+                "",
+                new AMQP.BasicProperties.Builder().headers(Map.of("x-delay", 1)).build(),
+                new byte[0]);
 
         eventually(() -> assertThat(channel.messageCount(target)).isOne());
         expect(204, node.ask("DELETE", "/policies/%2F/everything", ""));
@@ -240,7 +249,8 @@ class QueueSettingsClientTest {
     }
 
     private String toTarget(String reasons) {
-        return "'dead-letter-exchange':'','dead-letter-routing-key':'" + target + "','dead-letter-reasons':'" + reasons + "'";
+        return "'dead-letter-exchange':'','dead-letter-routing-key':'" + target + "','dead-letter-reasons':'" + reasons
+                + "'";
     }
 
     private void putPolicy(String name, int priority, String keys) {

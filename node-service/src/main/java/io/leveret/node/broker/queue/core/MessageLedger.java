@@ -182,8 +182,7 @@ public final class MessageLedger {
             case DUPLICATE -> PolicyKey.MESSAGE_DEDUPLICATION;
             case REJECTED ->
                 settings.hasDeadLetterExchange() ? PolicyKey.DEAD_LETTER_REASONS : PolicyKey.DEAD_LETTER_EXCHANGE;
-            case CYCLE, TARGET_MISSING, TARGET_FULL ->
-                settings.isDelayQueue() ? null : PolicyKey.DEAD_LETTER_EXCHANGE;
+            case CYCLE, TARGET_MISSING, TARGET_FULL -> settings.isDelayQueue() ? null : PolicyKey.DEAD_LETTER_EXCHANGE;
             default -> null;
         };
     }

@@ -177,7 +177,8 @@ final class PendingDeadLetters implements DeadLetterStore {
     /** An exhausted message may instead be one that the queue discards, which {@link RetryScheduler} then does. */
     private boolean isPending(RequeueState stored) {
         return stored.isDeadLetter()
-                && (stored.death() != Death.EXHAUSTED || settings.deadLetterReasons().deliveryLimit());
+                && (stored.death() != Death.EXHAUSTED
+                        || settings.deadLetterReasons().deliveryLimit());
     }
 
     /** Applies the state from a backup or the active cluster. Returns false if the message does not become pending. */
