@@ -2,6 +2,7 @@ package io.leveret.node.control.definitions;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import java.util.ArrayList;
@@ -16,6 +17,8 @@ import java.util.stream.Stream;
  * fields that it omits. There is at most one line for each kind of object in each vhost. Deterministic, and not thread-safe.
  */
 final class UnmanagedObjects {
+    private static final String VHOST_LIMITS = ParameterDefinition.VHOST_LIMITS + "/limits";
+
     private final DefinitionsFile file;
     private final FileIndex index;
     private final DefinitionsImage image;
@@ -124,7 +127,8 @@ final class UnmanagedObjects {
             return;
         }
         String section = FileIndex.sectionOf(kind);
-        if (file.hasSection(section)) {
+        // The entry of a vhost may stand for the parameter with its limits.
+        if (file.hasSection(section) || (names.equals(List.of(VHOST_LIMITS)) && file.hasSection("vhosts"))) {
             String plural = kind.replace('_', ' ');
             String noun = names.size() == 1 ? plural.replaceFirst("ies$", "y").replaceFirst("s$", "") : plural;
             lines.add("%d %s%s that the file lacks: %s%s".formatted(names.size(), noun, place, NameList.of(names), advice));

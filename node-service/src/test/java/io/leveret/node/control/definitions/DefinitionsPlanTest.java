@@ -26,83 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plans, applies and prunes over the control API. Each test has a new vhost {@code v}. */
-class DefinitionsPlanTest {
-    private static final String TOPOLOGY = "/v?prune=queues,exchanges,bindings";
-    private static final String NO_TOPOLOGY = "{'queues':[],'exchanges':[],'bindings':[]}";
-
-    @TempDir
-    static Path directory;
-
-    private static ControlFixture node;
-
-    @BeforeAll
-    static void start() throws Exception {
-        node = new ControlFixture(directory);
-        List.of(Feature.POLICY_BATCHES, Feature.ATOMIC_DELETION, Feature.QUEUE_USAGE)
-                .forEach(feature -> node.define(FeatureFlags.changeToEnable(feature.flag())));
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        node.close();
-    }
-
-    @BeforeEach
-    void createVhost() {
-        node.ask("DELETE", "/vhosts/v", "");
-        expect(204, post("/definitions", "{'vhosts':[{'name':'v'}],'permissions':[" + permission("guest") + "]}"));
-    }
-
-    private static String permission(String user) {
-        return "{'user':'" + user + "','vhost':'v','configure':'.*','write':'.*','read':'.*'}";
-    }
-
-    private static String policy(String name, String keys) {
-        return "{'policies':[{'vhost':'v','name':'" + name + "','pattern':'^q','definition':{" + keys + "}}]}";
-    }
-
-    private static ControlFixture.Reply post(String path, String json) {
-        return node.ask("POST", path, json.replace('\'', '"'));
-    }
-
-    private static void load(String json) {
-        expect(204, post("/definitions/v", json));
-    }
-
-    private static DefinitionsPlan plan(String target, String file) {
-        ControlFixture.Reply reply = post("/definitions-plan" + target, file);
-        expect(200, reply);
-        return Json.MAPPER.readValue(reply.body(), DefinitionsPlan.class);
-    }
-
-    private static ControlFixture.Reply apply(String target, String file, DefinitionsPlan plan) {
-        return post("/definitions-apply" + target + (target.contains("?") ? "&" : "?") + "plan=" + plan.id(), file);
-    }
-
-    private static DefinitionsPlan converge(String target, String file) {
-        DefinitionsPlan plan = plan(target, file);
-        expect(200, apply(target, file, plan));
-        assertThat(plan(target, file).changes()).isEmpty();
-        return plan;
-    }
-
-    private static Connection connect() throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setPort(node.amqpPort);
-        factory.setVirtualHost("v");
-        return factory.newConnection();
-    }
-
-    private static void publish(Channel channel, String queue, int count) throws Exception {
-        channel.queueDeclare(queue, true, false, false, Map.of());
-        channel.confirmSelect();
-        for (int i = 0; i < count; i++) {
-            channel.basicPublish("", queue, null, new byte[1]);
-        }
-        channel.waitForConfirmsOrDie(60_000);
-    }
-
+/** Plans, applies and prunes over the control API. */
+class DefinitionsPlanTest extends PlanTestBase {
     @Test
     void showsFieldsAndEffectsWithoutChangingAnything() {
         load("{'queues':[{'name':'q','durable':true}]}");
