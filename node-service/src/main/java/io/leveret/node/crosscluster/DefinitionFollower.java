@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the active vhost's definitions to the passive vhost. Additions and revoked permissions apply immediately.
- * Other removals wait until all earlier messages have been replicated, except that all policies change together.
+ * Other removals wait until all earlier messages have been replicated, except that all policies change together, and before a new queue.
  * Blocking, and not thread-safe.
  */
 final class DefinitionFollower implements VhostReplicator.DefinitionState {
@@ -218,32 +218,24 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     }
 
     private Optional<String> applyChanges(List<DefinitionChange> changes) throws LinkException {
-        int first = (int) changes.stream()
-                .takeWhile(change -> !PolicyReplacement.isPolicyChange(change))
-                .count();
-        if (first == changes.size()) {
+        // A mixture of old and new policies could drop mirrors, or discard messages after a promotion.
+        var batch = new DefinitionChange.ReplacePolicies(
+                PolicyReplacement.between(localImage(), desired.image(), local.name()));
+        // A new queue must not start under a policy whose removal is pending.
+        if (batch.replacements().isEmpty()
+                || changes.stream()
+                        .noneMatch(change -> PolicyReplacement.isPolicyChange(change)
+                                || change instanceof DefinitionChange.DeclareQueue)) {
             return local.applyDefinitions(changes);
         }
         formerDeadLetterSources =
                 localQueues.stream().filter(this::isDeadLettering).collect(Collectors.toSet());
-        // A mixture of old and new policies could drop mirrors, or discard messages after a promotion.
-        var batch = new DefinitionChange.ReplacePolicies(
-                PolicyReplacement.between(localImage(), desired.image(), local.name()));
         List<DefinitionChange> batched = new ArrayList<>(changes);
-        if (isSupported(batch)) {
+        if (batch.steps().stream().flatMap(step -> policyFeatures(step).stream()).allMatch(localImage()::isEnabled)) {
             batched.removeIf(PolicyReplacement::isPolicyChange);
-            batched.add(first, batch);
+            batched.add(batch);
         }
         return local.applyDefinitions(batched);
-    }
-
-    private boolean isSupported(DefinitionChange.ReplacePolicies batch) {
-        DefinitionsImage image = localImage();
-        return image.isEnabled(Feature.POLICY_BATCHES)
-                && !batch.isTooLarge()
-                && batch.steps().stream()
-                        .flatMap(step -> policyFeatures(step).stream())
-                        .allMatch(image::isEnabled);
     }
 
     /** An older node that ignores dead-letter-reasons loses no message, whereas one that lacks the policy might. */

@@ -4,12 +4,16 @@ import io.leveret.model.Causes;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.ReplicationLineage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.schedule.Batch;
+import io.leveret.node.broker.schedule.BatchSubmitter;
+import io.leveret.node.broker.schedule.ChangeSchedule;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.EpochRanges;
 import io.leveret.node.cluster.metadata.QueuePlacement;
@@ -22,10 +26,8 @@ import io.leveret.node.setaside.SetAsideStore;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -42,7 +44,6 @@ record LocalVhost(LinkServices services, VhostName name) {
 
     private static final long TIMEOUT_SECONDS = 30;
     private static final int MAX_ATTEMPTS = 5;
-    private static final int MAX_IN_FLIGHT = 64;
 
     @FunctionalInterface
     interface StateUpdate {
@@ -86,23 +87,22 @@ record LocalVhost(LinkServices services, VhostName name) {
         }
     }
 
-    /** Applies definition changes, pipelining those of the same kind. Returns the first refusal, if any. */
+    /** Applies definition changes by their {@link ChangeSchedule}. Returns the first refusal, if any. */
     Optional<String> applyDefinitions(List<DefinitionChange> changes) throws LinkException {
-        List<Outcome> outcomes = new ArrayList<>();
-        Deque<CompletionStage<Outcome>> inFlight = new ArrayDeque<>();
-        for (int i = 0; i < changes.size(); i++) {
-            inFlight.add(services.store().submit(new DefinitionChange.Replicated(name, changes.get(i))));
-            boolean isLastOfKind = i + 1 == changes.size()
-                    || changes.get(i + 1).getClass() != changes.get(i).getClass();
-            while (inFlight.size() > (isLastOfKind ? 0 : MAX_IN_FLIGHT)) {
-                outcomes.add(await(inFlight.remove()));
-            }
+        List<Outcome.Refusal> refusals = new ArrayList<>();
+        BatchSubmitter<LinkException> submitter = new BatchSubmitter<>(
+                services.store(),
+                Definitions.INTERNAL_AUTHOR,
+                change -> new DefinitionChange.Replicated(name, change),
+                LocalVhost::await,
+                (change, refusal) -> refusals.add(refusal));
+        for (Batch batch : new ChangeSchedule(services.store().image(), changes).batches()) {
+            submitter.submit(batch);
         }
         // Ignore NOT_FOUND: an earlier deletion may have cascaded to the object.
-        return outcomes.stream()
-                .filter(outcome ->
-                        outcome.isRefused() && outcome.requireRefusal().kind() != Outcome.RefusalKind.NOT_FOUND)
-                .map(outcome -> outcome.requireRefusal().reason())
+        return refusals.stream()
+                .filter(refusal -> refusal.kind() != Outcome.RefusalKind.NOT_FOUND)
+                .map(Outcome.Refusal::reason)
                 .findFirst();
     }
 

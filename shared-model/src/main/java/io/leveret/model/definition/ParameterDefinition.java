@@ -15,6 +15,7 @@ public record ParameterDefinition(
         Object value,
         @Nullable Creator creator) {
 
+    public static final String SHOVEL = "shovel";
     public static final String VHOST_LIMITS = "vhost-limits";
     public static final String OPERATOR_POLICY = "operator_policy";
 

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /** Parses the value of a {@code shovel} parameter, and collects all validation errors. An instance is used once. */
 public final class ShovelReader {
     /** The component name of the runtime parameters that define shovels. */
-    public static final String COMPONENT = "shovel";
+    public static final String COMPONENT = ParameterDefinition.SHOVEL;
 
     /** The key that marks a shovel as paused by an operator. RabbitMQ has no such key. */
     public static final String PAUSED = "paused";

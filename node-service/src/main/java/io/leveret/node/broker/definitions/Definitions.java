@@ -50,7 +50,8 @@ public interface Definitions {
     }
 
     /**
-     * Like {@link #submit}, for several new exchanges, queues and bindings, which take effect together or not at all. An implementation may refuse any batch, so the caller must then submit the changes individually.
+     * Like {@link #submit}, for several changes, which take effect together or not at all. Each queue must be new. An
+     * implementation may refuse any batch while {@link Feature#DECLARATION_BATCHES} is disabled.
      */
     default CompletionStage<Outcome> declareAll(List<DefinitionChange> declarations, String author) {
         return CompletableFuture.completedFuture(

@@ -113,6 +113,8 @@ public enum Feature {
     DEAD_LETTER_REASONS(Level.V1_4_0, "Let a policy limit the reasons for which messages are dead-lettered"),
     /** An older node takes {@code "true"} for false, and ignores a number that is text. */
     POLICY_TEXT_VALUES(Level.V1_4_0, "Accept booleans and numbers as text for Leveret's own policy keys"),
+    /** An older node does not pass new policies on to its queues if their command also adds a binding, but no queue. */
+    DEFINITION_BATCHES(Level.V1_4_0, "Change the policies and the bindings of a vhost in one step"),
     /** An older node cannot decode them in a cut or a checkpoint. */
     REQUEUE_BLOCKS(Level.V1_4_0, "Send the states of retries and pending dead letters to a mirror as bitmaps");
 

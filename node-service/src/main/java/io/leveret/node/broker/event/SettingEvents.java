@@ -37,7 +37,7 @@ final class SettingEvents {
             events.add("vhost.created", fields(vhost));
         }
         // The delta does not list updated vhosts, so compare the old and new definitions.
-        if (delta.equals(DefinitionsDelta.NONE) || delta.hasParameters()) {
+        if (delta.hasParameters() || !before.vhosts().equals(after.vhosts())) {
             for (VhostDefinition vhost : after.vhosts().values()) {
                 VhostDefinition previous = before.vhost(vhost.name());
                 boolean isUnchanged = vhost.equals(previous)

@@ -40,8 +40,7 @@ public final class ChangeProposer {
         if (refusal != null) {
             return refused(refusal);
         }
-        DefinitionChange inner =
-                change instanceof DefinitionChange.Replicated replicated ? replicated.change() : change;
+        DefinitionChange inner = unwrap(change);
         // Unwrap a replicated queue declaration, as it needs a Declare command. That is harmless even after failover.
         return limits.admit(
                 inner,
@@ -49,7 +48,7 @@ public final class ChangeProposer {
                 () -> propose(inner instanceof DefinitionChange.DeclareQueue ? inner : change, author));
     }
 
-    /** Proposes declarations as one command. Refused until all nodes support that. */
+    /** Proposes changes as one command. Refused until all nodes support that. */
     public CompletionStage<Outcome> declareAll(List<DefinitionChange> declarations, String author) {
         ClusterImage image = store.cluster();
         if (!image.isEnabled(Feature.DECLARATION_BATCHES)) {
@@ -62,14 +61,21 @@ public final class ChangeProposer {
             if (refusal != null) {
                 return refused(refusal);
             }
-            ClusterCommand step = change instanceof DefinitionChange.DeclareQueue declare
+            ClusterCommand step = unwrap(change) instanceof DefinitionChange.DeclareQueue declare
                     ? declareCommand(declare, planned)
                     : new ClusterCommand.Define(change);
             steps.add(step);
-            // The placement of a queue depends on the load that the earlier ones add.
+            // The placement of a queue depends on the earlier steps: on their policies, and on the load that they add.
             planned = planned.apply(planned.index() + 1, step).image();
         }
-        return limits.admitAll(declarations, image, () -> proposer.apply(new ClusterCommand.DeclareAll(steps), author));
+        return limits.admitAll(
+                declarations.stream().map(ChangeProposer::unwrap).toList(),
+                image,
+                () -> proposer.apply(new ClusterCommand.DeclareAll(steps), author));
+    }
+
+    private static DefinitionChange unwrap(DefinitionChange change) {
+        return change instanceof DefinitionChange.Replicated replicated ? replicated.change() : change;
     }
 
     private static CompletionStage<Outcome> refused(String reason) {

@@ -37,8 +37,13 @@ public record ClusterDelta(
             @Nullable QueuePlacement before,
             @Nullable QueuePlacement after) {}
 
-    /** Whether the command added bindings, and changed no queue or node. An import can produce many thousands of such commands. */
+    /** Whether the command added bindings, and changed no queue, node, policy or parameter. Clients can produce many thousands of such commands. */
     public boolean isNewBinding() {
-        return !definitions().bindingsAdded().isEmpty() && placements().isEmpty() && nodes().isEmpty();
+        return !definitions.bindingsAdded().isEmpty()
+                && placements.isEmpty()
+                && nodes.isEmpty()
+                && definitions.policies().isEmpty()
+                && definitions.queuesUpdated().isEmpty()
+                && !definitions.hasParameters();
     }
 }

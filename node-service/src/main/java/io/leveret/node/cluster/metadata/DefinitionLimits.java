@@ -90,11 +90,21 @@ public final class DefinitionLimits implements MetadataListener {
         return proposeUnless(violation, addedBytes, proposal);
     }
 
-    /** Proposes new exchanges, queues and bindings if all of them fit, and refuses them otherwise. */
+    /** Proposes the changes if all of them are within the limits, and refuses them otherwise. */
     CompletionStage<Outcome> admitAll(
-            List<DefinitionChange> declarations, ClusterImage image, Supplier<CompletionStage<Outcome>> proposal) {
-        long addedBytes = sum(declarations, DefinitionLimits::estimateAddedBytes);
-        return proposeUnless(checkHeapLimit(addedBytes, () -> true, image), addedBytes, proposal);
+            List<DefinitionChange> changes, ClusterImage image, Supplier<CompletionStage<Outcome>> proposal) {
+        long addedBytes = 0;
+        DefinitionsImage next = image.definitions();
+        for (DefinitionChange change : changes) {
+            String violation = checkSettingLimits(change, next);
+            if (violation != null) {
+                return proposeUnless(violation, 0, proposal);
+            }
+            DefinitionChange.AppliedChange applied = change.applyTo(next);
+            addedBytes += applied.outcome().kind() == Outcome.Kind.CREATED ? estimateAddedBytes(change) : 0;
+            next = applied.image();
+        }
+        return proposeUnless(addedBytes == 0 ? null : checkHeapLimit(addedBytes, () -> true, image), addedBytes, proposal);
     }
 
     private CompletionStage<Outcome> proposeUnless(

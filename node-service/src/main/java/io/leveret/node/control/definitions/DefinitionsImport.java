@@ -5,8 +5,8 @@ import io.leveret.model.view.ImportReport;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
+import io.leveret.node.broker.schedule.ChangeSchedule;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -16,13 +16,10 @@ import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.spi.VhostInitializer;
 import io.leveret.node.runtime.Randomness;
 import java.util.IdentityHashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
+import java.util.Objects;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,29 +28,15 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * A single import of definitions, which is planned without side effects and may then be applied. It adds and replaces
- * objects but never deletes any. At most {@value #MAX_IN_FLIGHT} metadata changes are in flight at a time. A single
- * Raft entry would make it atomic, but would hold up failovers. Blocking, and not thread-safe.
+ * objects but never deletes any. Blocking, and not thread-safe.
  */
 public final class DefinitionsImport {
     private static final Logger LOG = LoggerFactory.getLogger(DefinitionsImport.class);
-
-    /** Half of the node's limit on in-flight Raft proposals, so that other metadata changes can still proceed. */
-    private static final int MAX_IN_FLIGHT = 512;
-
-    /** Maximum number of queue declarations in flight. Queues cost much more to create than other objects. */
-    private static final int MAX_QUEUES_IN_FLIGHT = 128;
-
-    /** Attempts per batch of changes. Changes are idempotent, and retries let an import survive a Raft election. */
-    private static final int MAX_ATTEMPTS = 3;
-
-    /** Limits a batch to 1/n of the queues declared so far, because queues in one batch tend to get the same nodes. */
-    private static final int BATCH_DIVISOR = 8;
 
     private final Definitions store;
     private final DefinitionsFile file;
     private final ImportPlan plan;
     private final ClusterImage cluster;
-    private int submitted;
     private boolean isApplied;
 
     private DefinitionsImport(Definitions store, DefinitionsFile file, ImportPlan plan, ClusterImage cluster) {
@@ -116,7 +99,7 @@ public final class DefinitionsImport {
     }
 
     Stream<DefinitionChange> changes() {
-        return plan.rounds().stream().flatMap(List::stream).map(Step::change);
+        return plan.steps().stream().map(Step::change);
     }
 
     /** Whether any entry of the file is invalid. */
@@ -151,82 +134,54 @@ public final class DefinitionsImport {
     }
 
     int changeCount() {
-        return plan.rounds().stream().mapToInt(List::size).sum();
+        return plan.steps().size();
     }
 
     /** @param progress receives the number of changes applied so far */
     DefinitionsImport apply(String author, IntConsumer progress) {
-        submit(change -> true, author, progress, this::onRefused);
+        Map<DefinitionChange, ImportEntry> entries = entriesByChange();
+        new ScheduleExecutor(store, author, progress)
+                .execute(
+                        cluster.definitions(),
+                        changes().toList(),
+                        (change, reason) -> onRefused(change, Objects.requireNonNull(entries.get(change)), reason),
+                        (change, reason) -> ControlApiException.unknownOutcome("the import stopped at "
+                                + Objects.requireNonNull(entries.get(change)).location() + ": " + reason
+                                + ". Import the file again to add the rest"));
         isApplied = true;
         return this;
     }
 
-    /** Submits the selected changes in their planned order. */
-    void submit(
-            Predicate<DefinitionChange> filter,
-            String author,
-            IntConsumer progress,
-            BiConsumer<Step, String> onRefused) {
-        for (List<Step> planned : plan.rounds()) {
-            List<Step> round =
-                    planned.stream().filter(step -> filter.test(step.change())).toList();
-            int offset = 0;
-            while (offset < round.size()) {
-                boolean isQueue = round.get(offset).change() instanceof DefinitionChange.DeclareQueue;
-                int batchSize = isQueue ? Math.min(MAX_QUEUES_IN_FLIGHT, 1 + offset / BATCH_DIVISOR) : MAX_IN_FLIGHT;
-                List<Step> batch = round.subList(offset, Math.min(round.size(), offset + batchSize));
-                proposeWithRetry(batch, author).forEach(onRefused);
-                offset += batch.size();
-                submitted += batch.size();
-                progress.accept(submitted);
-            }
+    /** Adds a note to the first queue that cannot start under its final policy if these changes are submitted. */
+    void noteEarlyQueues(List<DefinitionChange> changes) {
+        List<DefinitionChange.DeclareQueue> early = ChangeSchedule.findEarlyQueues(cluster.definitions(), changes);
+        if (!early.isEmpty()) {
+            Objects.requireNonNull(entriesByChange().get(early.get(0)))
+                    .addNote((early.size() == 1 ? "it starts" : "it and " + (early.size() - 1) + " more start")
+                            + " under the old policies, because the new ones send messages there, and all that cannot"
+                            + " change in one step. To avoid this, first apply these queues with a policy of their own");
         }
     }
 
-    private Map<Step, String> proposeWithRetry(List<Step> steps, String author) {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return propose(steps, author);
-            } catch (ControlApiException e) {
-                if (attempt == MAX_ATTEMPTS) {
-                    throw ControlApiException.unknownOutcome(
-                            "the import stopped at " + steps.get(0).entry().location() + ": " + e.reason()
-                                    + ". Import the file again to add the rest");
-                }
-            }
-        }
+    /** Returns the object of the file that requires each change, in an identity map. */
+    Map<DefinitionChange, ImportEntry> entriesByChange() {
+        Map<DefinitionChange, ImportEntry> entries = new IdentityHashMap<>();
+        plan.steps().forEach(step -> entries.put(step.change(), step.entry()));
+        return entries;
     }
 
     /**
      * Handles a change that the cluster rejected, normally by skipping its entry. If the change is valid for the
      * current definitions, it must have hit a node limit that later changes would also hit, so the import is aborted.
      */
-    private void onRefused(Step step, String reason) {
-        if (PassiveGuard.refusalReason(step.change(), store.image()) != null) {
-            step.entry().skip(reason);
-            return;
+    private void onRefused(DefinitionChange change, ImportEntry entry, String reason) {
+        if (PassiveGuard.refusalReason(change, store.image()) != null) {
+            entry.skip(reason);
+        } else if (change.applyTo(store.image()).outcome().isRefused()) {
+            entry.skip("the cluster has changed during the import: " + reason);
+        } else {
+            throw ControlApiException.badRequest("the import stopped at " + entry.location() + ": " + reason
+                    + ". Then import the file again to add the rest");
         }
-        if (!step.change().applyTo(store.image()).outcome().isRefused()) {
-            throw ControlApiException.badRequest("the import stopped at "
-                    + step.entry().location() + ": " + reason + ". Then import the file again to add the rest");
-        }
-        step.entry().skip("the cluster has changed during the import: " + reason);
-    }
-
-    /** Submits the planned changes to the metadata store, and returns the reason for each rejection, in order. */
-    private Map<Step, String> propose(List<Step> steps, String author) {
-        Map<Step, String> refusals = new LinkedHashMap<>();
-        List<CompletionStage<Outcome>> outcomes =
-                steps.stream().map(step -> store.submit(step.change(), author)).toList();
-        for (int i = 0; i < steps.size(); i++) {
-            Outcome.Refusal refusal = Await.result(outcomes.get(i)).refusal();
-            if (refusal != null) {
-                switch (refusal.kind()) {
-                    case STALE, UNAVAILABLE -> throw ControlApiException.unavailable(refusal.reason());
-                    default -> refusals.put(steps.get(i), refusal.reason());
-                }
-            }
-        }
-        return refusals;
     }
 }

@@ -1,14 +1,16 @@
 package io.leveret.node.control.definitions;
 
+import io.leveret.model.ExchangeName;
 import io.leveret.model.PasswordRedactor;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.view.DefinitionsPlan;
-import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.broker.definitions.PolicyReplacement;
+import io.leveret.node.broker.schedule.ChangeSchedule;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
@@ -16,20 +18,22 @@ import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.broker.PolicyResource;
 import io.leveret.node.control.view.SettingsDiff;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
 
 /**
- * Makes the cluster match a definitions file: an import with atomic policy changes, followed by removals. It stops at
+ * Makes the cluster match a definitions file: it submits one {@link ChangeSchedule}, and then the removals that need checks. It stops at
  * the first refusal, so that nothing is removed whose replacement is missing. Blocking, and not thread-safe.
  */
 final class DefinitionsReconciler {
@@ -44,27 +48,8 @@ final class DefinitionsReconciler {
     private final DefinitionsImage before;
     private final Map<VhostName, DefinitionChange> policyBatches = new TreeMap<>();
 
-    private enum Phase {
-        SETTINGS,
-        POLICIES,
-        TOPOLOGY,
-        SHOVELS;
-
-        static Phase of(DefinitionChange change) {
-            if (PolicyReplacement.isPolicyChange(change)) {
-                return POLICIES;
-            }
-            if (change instanceof DefinitionChange.DeclareQueue
-                    || change instanceof DefinitionChange.DeclareExchange
-                    || change instanceof DefinitionChange.Bind) {
-                return TOPOLOGY;
-            }
-            return change instanceof DefinitionChange.PutParameter put
-                            && put.parameter().component().equals(ShovelReader.COMPONENT)
-                    ? SHOVELS
-                    : SETTINGS;
-        }
-    }
+    /** The removals that take effect with the additions. Compared by identity. */
+    private final Set<PrunePlanner.Removal> scheduledRemovals = Collections.newSetFromMap(new IdentityHashMap<>());
 
     DefinitionsReconciler(MetadataStore store, DefinitionsImport additions, PrunePlanner pruning, QueuePruner queues) {
         this.store = store;
@@ -97,6 +82,8 @@ final class DefinitionsReconciler {
             }
         }
         additions.addNotes(after);
+        selectScheduledRemovals();
+        additions.noteEarlyQueues(scheduledChanges());
         DefinitionsDiff diff = new DefinitionsDiff(before, after);
         diff.update(digest);
         return new DefinitionsPlan(
@@ -122,21 +109,19 @@ final class DefinitionsReconciler {
 
     /** Applies the {@link #plan}. {@code progress} receives the number of additions and removals so far. */
     void apply(String author, IntConsumer progress) {
-        Consumer<Phase> importer =
-                phase -> additions.submit(change -> Phase.of(change) == phase, author, progress, (step, reason) -> {
-                    throw conflict(step.entry().location(), reason);
-                });
         try {
-            importer.accept(Phase.SETTINGS);
-            // New queues should start mirrored, but existing ones must not dead-letter to a target that is still
-            // missing.
-            replacePolicies(vhost -> before.queues(vhost).isEmpty(), author);
-            importer.accept(Phase.TOPOLOGY);
+            Map<DefinitionChange, String> descriptions = descriptions();
+            new ScheduleExecutor(store, author, progress)
+                    .execute(
+                            before,
+                            scheduledChanges(),
+                            (change, reason) -> {
+                                throw conflict(descriptions.getOrDefault(change, "a policy"), reason);
+                            },
+                            (change, reason) -> ControlApiException.unknownOutcome(
+                                    "stopped at " + descriptions.getOrDefault(change, "a policy") + ": " + reason));
             Await.result(store.whenPropagated());
-            replacePolicies(vhost -> !before.queues(vhost).isEmpty(), author);
-            importer.accept(Phase.SHOVELS);
-            Await.result(store.whenPropagated());
-            int done = additions.changeCount();
+            int done = additions.changeCount() + scheduledRemovals.size();
             for (List<PrunePlanner.Removal> batch : removalBatches()) {
                 remove(batch, author);
                 done += batch.size();
@@ -152,12 +137,48 @@ final class DefinitionsReconciler {
         }
     }
 
-    private void replacePolicies(Predicate<VhostName> filter, String author) {
-        policyBatches.forEach((vhost, batch) -> {
-            if (filter.test(vhost)) {
-                awaitAccepted("the policies of vhost '" + vhost + "'", submit(batch, author));
+    /**
+     * Selects policies, permissions, and the bindings that others replace. Removing the last binding of an auto-delete
+     * exchange deletes the exchange, so those wait for the check in {@link #remove}.
+     */
+    private void selectScheduledRemovals() {
+        Set<ExchangeName> reboundExchanges = additions
+                .changes()
+                .flatMap(change -> change instanceof DefinitionChange.Bind bind
+                        ? Stream.ofNullable(before.exchange(bind.binding().source()))
+                        : Stream.empty())
+                .filter(exchange -> !exchange.isAutoDelete())
+                .map(ExchangeDefinition::name)
+                .collect(Collectors.toSet());
+        for (PrunePlanner.Removal removal : pruning.removals()) {
+            DefinitionChange change = removal.change();
+            if (PolicyReplacement.isPolicyChange(change)
+                    || change instanceof DefinitionChange.DeletePermission
+                    || change instanceof DefinitionChange.DeleteTopicPermission
+                    || (change instanceof DefinitionChange.Unbind unbind
+                            && reboundExchanges.contains(unbind.binding().source()))) {
+                scheduledRemovals.add(removal);
             }
-        });
+        }
+    }
+
+    private List<DefinitionChange> scheduledChanges() {
+        Stream<DefinitionChange> removals =
+                pruning.removals().stream().filter(scheduledRemovals::contains).map(PrunePlanner.Removal::change);
+        return Stream.concat(
+                        Stream.concat(additions.changes(), removals)
+                                .filter(change -> !PolicyReplacement.isPolicyChange(change)),
+                        policyBatches.values().stream())
+                .toList();
+    }
+
+    /** Names the object of each scheduled change, in an identity map. */
+    private Map<DefinitionChange, String> descriptions() {
+        Map<DefinitionChange, String> descriptions = new IdentityHashMap<>();
+        additions.entriesByChange().forEach((change, entry) -> descriptions.put(change, entry.location()));
+        scheduledRemovals.forEach(removal -> descriptions.put(removal.change(), removal.description()));
+        policyBatches.forEach((vhost, batch) -> descriptions.put(batch, "the policies of vhost '" + vhost + "'"));
+        return descriptions;
     }
 
     /** Groups removals of one kind. Exchanges go singly, because one may be unused only once another is gone. */
@@ -165,7 +186,7 @@ final class DefinitionsReconciler {
         List<List<PrunePlanner.Removal>> batches = new ArrayList<>();
         List<PrunePlanner.Removal> batch = new ArrayList<>();
         for (PrunePlanner.Removal removal : pruning.removals()) {
-            if (Phase.of(removal.change()) == Phase.POLICIES) {
+            if (scheduledRemovals.contains(removal)) {
                 continue;
             }
             if (batch.isEmpty()

@@ -138,6 +138,7 @@ public final class DefinitionsResource {
             }
             return new HandlerResponse(refusal.status(), body, Map.of());
         }
+        plan.noteEarlyQueues(plan.changes().toList());
         if (!isDryRun) {
             try {
                 plan.apply(request.author(), done -> progress.accept(done, plan.changeCount()))

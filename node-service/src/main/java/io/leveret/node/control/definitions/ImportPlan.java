@@ -18,11 +18,8 @@ import java.util.function.Consumer;
  * Not thread-safe.
  */
 final class ImportPlan {
-    private final List<List<Step>> rounds = new ArrayList<>();
+    private final List<Step> steps = new ArrayList<>();
     private DefinitionsImage image;
-
-    /** Index in {@link #rounds} of the batch to which the next change of the entry being planned is added. */
-    private int round;
 
     /** A change, and the object in the file that requires it. */
     record Step(ImportEntry entry, DefinitionChange change) {}
@@ -36,16 +33,14 @@ final class ImportPlan {
         return image;
     }
 
-    /** Returns the changes in batches (rounds). A change may depend on earlier batches, but never on its own batch. */
-    List<List<Step>> rounds() {
-        return rounds;
+    /** Returns the changes in the order in which they were planned. A {@code ChangeSchedule} orders their submission. */
+    List<Step> steps() {
+        return steps;
     }
 
-    /** Calls {@code reader} to plan each of the mutually independent entries. If it throws, the entry is refused. */
+    /** Calls {@code reader} to plan each of the entries. If it throws, the entry is refused. */
     void planEach(List<ImportEntry> entries, Consumer<ImportEntry> reader) {
-        int firstRound = rounds.size();
         for (ImportEntry entry : entries) {
-            round = firstRound;
             try {
                 if (!entry.isOmitted()) {
                     reader.accept(entry);
@@ -96,10 +91,7 @@ final class ImportPlan {
         } else if (outcome.kind() != Outcome.Kind.UNCHANGED) {
             image = applied.image();
             entry.recordResult(outcome.kind() == Outcome.Kind.CREATED ? resultIfCreated : Result.UPDATED);
-            if (round == rounds.size()) {
-                rounds.add(new ArrayList<>());
-            }
-            rounds.get(round++).add(new Step(entry, change));
+            steps.add(new Step(entry, change));
         }
     }
 

@@ -44,7 +44,7 @@ final class SettingsImportPlanner {
         this.plan = plan;
     }
 
-    /** Plans parameters and policies. They are imported before queues, so that new queues start out mirrored. */
+    /** Plans parameters and policies. They are planned before queues, whose limits and notes depend on them. */
     void planBeforeQueues() {
         plan.planLastWins(file.entries("global_parameters"), this::planGlobalParameter);
         plan.planLastWins(parameters(false), this::planParameter);
@@ -52,7 +52,7 @@ final class SettingsImportPlanner {
         plan.planLastWins(file.entries("policies"), this::planPolicy);
     }
 
-    /** Plans shovels. They are imported last, or they would declare missing queues with the wrong arguments. */
+    /** Plans shovels. They are planned last, because their notes depend on the queues. */
     void planAfterQueues() {
         plan.planLastWins(parameters(true), this::planShovel);
     }
