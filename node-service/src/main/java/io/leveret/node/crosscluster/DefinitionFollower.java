@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the active vhost's definitions to the passive vhost. Additions and revoked permissions apply immediately.
- * Other removals wait until all earlier messages have been replicated, except that all policies change together, and before a new queue.
+ * Other removals wait until all earlier messages have been replicated, except that all policies change together, and before a new queue that they concern.
  * Blocking, and not thread-safe.
  */
 final class DefinitionFollower implements VhostReplicator.DefinitionState {
@@ -44,6 +44,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
     private final QueueDeletionTracker deletions;
     private final UserNameStore userNameStore;
     private final PolicyMatcherCache policies = new PolicyMatcherCache(warning -> {});
+    private final PolicyMatcherCache activePolicies = new PolicyMatcherCache(warning -> {});
     private @Nullable DefinitionsSnapshot snapshot;
 
     /** Whether the policies of {@link #desired} have their text values, which needs a feature flag. */
@@ -221,11 +222,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         // A mixture of old and new policies could drop mirrors, or discard messages after a promotion.
         var batch = new DefinitionChange.ReplacePolicies(
                 PolicyReplacement.between(localImage(), desired.image(), local.name()));
-        // A new queue must not start under a policy whose removal is pending.
-        if (batch.replacements().isEmpty()
-                || changes.stream()
-                        .noneMatch(change -> PolicyReplacement.isPolicyChange(change)
-                                || change instanceof DefinitionChange.DeclareQueue)) {
+        if (batch.replacements().isEmpty() || changes.stream().noneMatch(this::needsActivePolicies)) {
             return local.applyDefinitions(changes);
         }
         formerDeadLetterSources =
@@ -236,6 +233,15 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
             batched.add(batch);
         }
         return local.applyDefinitions(batched);
+    }
+
+    /** Whether the change concerns a policy, or a queue that would start under one whose removal is pending. */
+    private boolean needsActivePolicies(DefinitionChange change) {
+        return change instanceof DefinitionChange.DeclareQueue declare
+                ? !policies.forQueue(localImage(), declare.queue())
+                        .definition()
+                        .equals(activePolicies.forQueue(desired.image(), declare.queue()).definition())
+                : PolicyReplacement.isPolicyChange(change);
     }
 
     /** An older node that ignores dead-letter-reasons loses no message, whereas one that lacks the policy might. */

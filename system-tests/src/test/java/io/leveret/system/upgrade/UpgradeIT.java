@@ -165,6 +165,7 @@ class UpgradeIT {
         state.expectWhole();
         own.expectConverted();
         expectMqtt();
+        expectImportedTogether("upgraded");
         System.out.printf(
                 "%d confirmed, none lost, %d repeated; %d kept queues are whole%n",
                 history.confirmed(), history.repeated(), kept.size());
@@ -275,6 +276,7 @@ class UpgradeIT {
             assertThat(cluster.get("/api/queues").findValuesAsString("name")).noneMatch(name -> name.contains("mqtt"));
         }
         expectTransactionAtOldLeader();
+        expectImportedTogether("mixed");
         expectTools(former, 1);
         expectTools(PRESENT, 3);
         cluster.restartAdmin(1, 2, 3);
@@ -290,6 +292,30 @@ class UpgradeIT {
             mqtt.connectDevice(cluster.mqttPort(2), "a").close();
             MqttScenario.expectMessages(mqtt.resumeSession(cluster.mqttPort(3), "monitor"), "a online", "a offline");
             assertThat(mqtt.retained(cluster.mqttPort(1), "#")).containsExactly("a offline");
+        }
+    }
+
+    /** Node 3 leads a queue. It must obey a policy that node 1 imports with a binding, and then one with a new queue. */
+    private void expectImportedTogether(String name) throws Exception {
+        String policy = "'policies':[{'vhost':'/','name':'Q','pattern':'^Q$','definition':{'max-length':%d}}],";
+        String binding = "'bindings':[{'vhost':'/','source':'amq.direct','destination':'Q','destination_type':'queue',"
+                + "'routing_key':'Q%d'}]";
+        try (Connection connection = cluster.connect(3)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare(name, true, false, false, null);
+            channel.confirmSelect();
+            for (int limit : List.of(2, 1)) {
+                String queue = limit == 1 ? "'queues':[{'vhost':'/','name':'Q.new','durable':true}]," : "";
+                String json = ("{" + queue + policy + binding + "}").formatted(limit, limit);
+                Path file = Files.writeString(
+                        cluster.directory().resolve("together.json"), json.replace('\'', '"').replace("Q", name));
+                ctl(PRESENT, 1, "import_definitions", file.toString());
+                for (int i = 0; i < 3; i++) {
+                    channel.basicPublish("amq.direct", name + limit, null, new byte[0]);
+                }
+                channel.waitForConfirmsOrDie(60_000);
+                await().until(() -> channel.messageCount(name) == limit);
+            }
         }
     }
 
