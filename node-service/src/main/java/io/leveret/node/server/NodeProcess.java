@@ -342,6 +342,11 @@ public final class NodeProcess implements NodeControl, MemberCommands.Host {
     }
 
     @Override
+    public Duration consumerTimeout() {
+        return config.consumerTimeout();
+    }
+
+    @Override
     public SetAsideStore setAside() {
         return setAside;
     }

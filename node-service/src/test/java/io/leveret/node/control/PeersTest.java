@@ -55,6 +55,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -360,6 +361,11 @@ class PeersTest {
         @Override
         public MemberControl memberControl() {
             throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Duration consumerTimeout() {
+            return Duration.ZERO;
         }
 
         @Override

@@ -302,6 +302,11 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
     }
 
     @Override
+    public Duration consumerTimeout() {
+        return Duration.ofMinutes(30);
+    }
+
+    @Override
     public void forceBoot() {}
 
     @Override

@@ -56,7 +56,7 @@ public final class FederationPlanner implements Planner {
         plan(cluster.definitions(), plans);
     }
 
-    void plan(DefinitionsImage image, Plans plans) {
+    public void plan(DefinitionsImage image, Plans plans) {
         boolean foundUpstreams = false;
         for (VhostName vhost : image.vhosts().keySet()) {
             Upstreams upstreams = new Upstreams(image, vhost, plans);

@@ -7,6 +7,7 @@ import io.leveret.node.bridge.plan.BridgePlan;
 import io.leveret.node.bridge.plan.Planner;
 import io.leveret.node.bridge.plan.Plans;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -34,8 +35,12 @@ public final class ShovelPlanner implements Planner {
 
     @Override
     public void plan(ClusterImage image, Plans plans) {
-        for (VhostName vhost : image.definitions().vhosts().keySet()) {
-            for (ParameterDefinition parameter : image.definitions().parameters(vhost)) {
+        plan(image.definitions(), plans);
+    }
+
+    public static void plan(DefinitionsImage image, Plans plans) {
+        for (VhostName vhost : image.vhosts().keySet()) {
+            for (ParameterDefinition parameter : image.parameters(vhost)) {
                 if (parameter.component().equals(ShovelReader.COMPONENT)) {
                     plan(parameter, plans);
                 }

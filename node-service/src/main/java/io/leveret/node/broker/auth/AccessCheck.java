@@ -41,8 +41,12 @@ public record AccessCheck(
     }
 
     public static AccessCheck resource(Kind kind, VhostName vhost, String name, Permission permission) {
-        String resourceName = kind == Kind.EXCHANGE && name.isEmpty() ? DEFAULT_EXCHANGE : name;
-        return new AccessCheck(kind, vhost, resourceName, permission, "", "", "");
+        return new AccessCheck(kind, vhost, kind == Kind.EXCHANGE ? resourceName(name) : name, permission, "", "", "");
+    }
+
+    /** Returns the name that permission patterns must match, which differs only for the default exchange. */
+    public static String resourceName(String name) {
+        return name.isEmpty() ? DEFAULT_EXCHANGE : name;
     }
 
     public static AccessCheck topic(VhostName vhost, String exchange, Permission permission, String routingKey) {

@@ -11,6 +11,7 @@ import io.leveret.node.broker.definitions.Definitions;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +156,12 @@ public final class Permissions {
             compiled = cache.computeIfAbsent(definition, CompiledPermission::new);
         }
         return compiled.allows(permission, name);
+    }
+
+    /** Returns a test for the names that one pattern of a permission allows. */
+    public static Predicate<String> matcher(String pattern) {
+        BoundedPattern compiled = compile(pattern);
+        return name -> matches(compiled, name);
     }
 
     private static @Nullable BoundedPattern compile(String pattern) {

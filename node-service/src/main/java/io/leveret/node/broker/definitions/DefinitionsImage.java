@@ -312,6 +312,12 @@ public final class DefinitionsImage {
         return bindingsByDestination(Target.of(exchange));
     }
 
+    /** Returns true if no binding of any vhost has changed between the two images. False proves nothing. */
+    @SuppressWarnings("ReferenceEquality") // unchanged persistent maps are shared
+    public boolean sharesBindingsWith(DefinitionsImage other) {
+        return bySource == other.bySource;
+    }
+
     public boolean hasBinding(BindingDefinition binding) {
         return bindingsBySource(binding.source()).contains(binding);
     }

@@ -3,6 +3,7 @@ package io.leveret.node.control.definitions;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.PasswordRedactor;
 import io.leveret.model.VhostName;
+import io.leveret.model.control.SettingsChange;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.node.broker.definitions.DefinitionChange;
@@ -16,7 +17,6 @@ import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.broker.PolicyResource;
-import io.leveret.node.control.view.SettingsDiff;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -60,7 +61,7 @@ final class DefinitionsReconciler {
     }
 
     /** Computes the plan without side effects. {@code digest} must already cover the file. */
-    DefinitionsPlan plan(Mac digest) {
+    DefinitionsPlan plan(Mac digest, Function<DefinitionsImage, List<SettingsChange>> effects) {
         pruning.planAll(queues);
         DefinitionsImage after = pruning.result();
         Stream.concat(additions.changes(), pruning.removals().stream().map(PrunePlanner.Removal::change))
@@ -90,7 +91,7 @@ final class DefinitionsReconciler {
                 HexFormat.of().formatHex(digest.doFinal(), 0, ID_BYTES),
                 false,
                 diff.view(),
-                SettingsDiff.between(before, after),
+                effects.apply(after),
                 pruning.kept(),
                 additions.report().remarks().stream()
                         .map(PasswordRedactor.HIDDEN::redact)

@@ -5,6 +5,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.api.DefinitionOperations;
 import io.leveret.model.api.PeerOperations;
 import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.control.SettingsChange;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.view.DefinitionsPlan;
@@ -23,10 +24,10 @@ import io.leveret.node.control.http.Json;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.resource.RouteAuditor;
+import io.leveret.node.control.resource.broker.ClusterFacts;
 import io.leveret.node.control.resource.broker.PolicyResource;
 import io.leveret.node.control.resource.broker.QueueListResource;
 import io.leveret.node.control.timeline.Timeline;
-import io.leveret.node.control.view.SettingsDiff;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -139,6 +140,8 @@ public final class DefinitionsResource {
             return new HandlerResponse(refusal.status(), body, Map.of());
         }
         plan.noteEarlyQueues(plan.changes().toList());
+        List<SettingsChange> effects =
+                includeReport ? new ClusterFacts(resources, plan.cluster()).effectsOf(plan.result()) : List.of();
         if (!isDryRun) {
             try {
                 plan.apply(request.author(), done -> progress.accept(done, plan.changeCount()))
@@ -151,8 +154,7 @@ public final class DefinitionsResource {
         }
         ImportReport report = plan.report();
         return (includeReport
-                        ? HandlerResponse.ok(report.withEffects(
-                                SettingsDiff.between(plan.cluster().definitions(), plan.result())))
+                        ? HandlerResponse.ok(report.withEffects(effects))
                         : HandlerResponse.noContent())
                 .withAuditNote("Objects: " + report.summary() + ".")
                 .asNoOpIf(plan.changeCount() == 0);
@@ -186,7 +188,7 @@ public final class DefinitionsResource {
         DefinitionsReconciler reconciler = new DefinitionsReconciler(store, additions, pruning, queuePruner);
         Mac digest = resources.tickets().newKeyedDigest();
         digest.update(Json.toBytes(file.entries().map(ImportEntry::json).toList()));
-        DefinitionsPlan plan = reconciler.plan(digest);
+        DefinitionsPlan plan = reconciler.plan(digest, new ClusterFacts(resources, additions.cluster())::effectsOf);
         if (!shouldApply) {
             return HandlerResponse.ok(plan);
         }

@@ -66,7 +66,7 @@ public final class Await {
         }
     }
 
-    static Outcome throwIfRefused(Outcome outcome) {
+    public static Outcome throwIfRefused(Outcome outcome) {
         if (outcome.isRefused()) {
             throw toApiException(outcome.requireRefusal());
         }

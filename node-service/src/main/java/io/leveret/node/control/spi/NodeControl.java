@@ -1,6 +1,7 @@
 package io.leveret.node.control.spi;
 
 import io.leveret.node.setaside.SetAsideStore;
+import java.time.Duration;
 
 /** Controls a node's process, which keeps running while its broker is stopped. Thread-safe. */
 public interface NodeControl {
@@ -22,4 +23,7 @@ public interface NodeControl {
     MemberControl memberControl();
 
     SetAsideStore setAside();
+
+    /** Returns the consumer timeout of queues without their own; zero for none. */
+    Duration consumerTimeout();
 }

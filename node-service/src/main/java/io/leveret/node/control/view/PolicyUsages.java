@@ -12,24 +12,73 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
-/** Counts, for each policy of a vhost, the queues that it matches and those to which it applies. Deterministic. */
+/**
+ * Counts, for each policy of a vhost, the queues or exchanges that it matches and those to which it applies. Policies
+ * and operator policies follow the same precedence rules, and compete only with their own kind. Deterministic.
+ */
 public final class PolicyUsages {
     private final Map<String, PolicyDefinition> policies;
 
-    /** Maps each distinct list of matching policy names, highest precedence first, to its number of queues. */
+    /** Maps each distinct list of matching policy names, highest precedence first, to its number of objects. */
     private final Map<List<String>, Integer> counts = new HashMap<>();
 
-    /** @param policies the policies or operator policies, by name; both follow the same precedence rules */
+    /** @param policies the policies or operator policies, by name */
     public PolicyUsages(Map<String, PolicyDefinition> policies, Collection<QueueDefinition> queues) {
         this.policies = policies;
         PolicyMatcher matcher = new PolicyMatcher(policies.values(), List.of());
-        for (QueueDefinition queue : queues) {
-            List<String> names = new ArrayList<>();
-            matcher.matchingPolicies(queue).forEach(policy -> names.add(policy.name()));
-            counts.merge(names, 1, Integer::sum);
+        queues.forEach(queue -> add(matcher.matchingPolicies(queue)));
+    }
+
+    /** Counts exchanges instead of queues. */
+    public static PolicyUsages ofExchanges(Map<String, PolicyDefinition> policies, Collection<String> exchanges) {
+        PolicyUsages usages = new PolicyUsages(policies, List.of());
+        PolicyMatcher matcher = new PolicyMatcher(
+                policies.values().stream()
+                        .filter(policy -> policy.applyTo().coversExchanges())
+                        .toList(),
+                List.of());
+        exchanges.stream()
+                .filter(name -> !name.isEmpty())
+                .forEach(name -> usages.add(matcher.matchingPatterns(name, false)));
+        return usages;
+    }
+
+    private void add(List<PolicyDefinition> matching) {
+        List<String> names = new ArrayList<>();
+        matching.forEach(policy -> names.add(policy.name()));
+        counts.merge(names, 1, Integer::sum);
+    }
+
+    /** Returns the other policies that match an object which this one matches. */
+    public Set<PolicyDefinition> rivalsOf(PolicyDefinition policy) {
+        return counts.keySet().stream()
+                .filter(names -> names.contains(policy.name()))
+                .flatMap(List::stream)
+                .filter(name -> !name.equals(policy.name()))
+                .distinct()
+                .map(policies::get)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns the policies that keep this one from an object which it matches, highest precedence first. */
+    public Set<PolicyDefinition> outrankersOf(PolicyDefinition policy) {
+        Set<PolicyDefinition> winners = new TreeSet<>(PolicyInheritance.PRECEDENCE);
+        for (List<String> names : counts.keySet()) {
+            int depth = depth(names);
+            if (names.indexOf(policy.name()) >= depth) {
+                winners.add(policies.get(names.get(depth - 1)));
+            }
         }
+        return winners;
+    }
+
+    private int depth(List<String> names) {
+        return PolicyInheritance.depth(names.stream().map(policies::get).toList());
     }
 
     public PolicyUsage usageOf(PolicyDefinition policy) {
@@ -45,11 +94,7 @@ public final class PolicyUsages {
             }
             int queues = entry.getValue();
             matched += queues;
-            applied += rank
-                            < PolicyInheritance.depth(
-                                    names.stream().map(policies::get).toList())
-                    ? queues
-                    : 0;
+            applied += rank < depth(names) ? queues : 0;
             for (int i = 0; i < names.size(); i++) {
                 String other = names.get(i);
                 if (i != rank && PolicyInheritance.isTie(Objects.requireNonNull(policies.get(other)), policy)) {

@@ -83,7 +83,7 @@ class IntermediateStatesTest {
             DefinitionsReconciler reconciler = new DefinitionsReconciler(
                     recording.store(), additions, pruning, new QueuePruner(queue -> null, names -> List.of()));
 
-            reconciler.plan(digest);
+            reconciler.plan(digest, after -> List.of());
             reconciler.apply("author", done -> {});
 
             recording.check(transition);

@@ -28,6 +28,11 @@ class PolicyPreviewPropertyTest {
     private static final int ROUNDS = 150;
     private static final List<PolicyKey> KEYS = PolicyKey.matching(
             key -> key != PolicyKey.INHERIT && !key.has(PolicyKey.Trait.ARGUMENT_ONLY) && key.ignoredReason() == null);
+    private static final Set<PolicyKey> KEYS_OF_ALL_TYPES = Set.of(
+            PolicyKey.DELIVERY_LIMIT,
+            PolicyKey.QUEUE_MODE,
+            PolicyKey.QUEUE_MASTER_LOCATOR,
+            PolicyKey.QUEUE_LEADER_LOCATOR);
     private static final List<Subject> SUBJECTS = List.of(
             new Subject("queue", "q.a", Map.of()),
             new Subject(
@@ -57,7 +62,7 @@ class PolicyPreviewPropertyTest {
         boolean uses(PolicyKey key) {
             return kind.equals("exchange")
                     ? key.appliesTo().coversExchanges()
-                    : key == PolicyKey.DELIVERY_LIMIT
+                    : KEYS_OF_ALL_TYPES.contains(key)
                             || QueueType.declaredBy(arguments).isCoveredBy(key.appliesTo());
         }
     }

@@ -3,6 +3,7 @@ package io.leveret.node.control.resource.access;
 import io.leveret.model.ShortString;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.PermissionOperations;
 import io.leveret.model.api.UserOperations;
 import io.leveret.model.api.VhostOperations;
@@ -19,6 +20,7 @@ import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.resource.broker.ClusterFacts;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -34,14 +36,17 @@ public final class PermissionResource {
         routes.add(PermissionOperations.LIST, request -> HandlerResponse.ok(listAll(image())))
                 .add(PermissionOperations.GET, this::get)
                 .add(PermissionOperations.SET, this::put)
-                .add(PermissionOperations.CLEAR, this::delete)
+                .add(PermissionOperations.CLEAR, request -> resources.submitAndRespond(request, deletion(request)))
+                .add(DeletionOperations.PERMISSION, request -> ClusterFacts.previewDeletion(resources, deletion(request)))
                 .add(VhostOperations.PERMISSIONS, this::listInVhost)
                 .add(UserOperations.PERMISSIONS, this::listForUser)
                 .add(PermissionOperations.LIST_TOPICS, request -> HandlerResponse.ok(listAllTopics(image())))
                 .add(PermissionOperations.GET_TOPICS, this::getTopics)
                 .add(PermissionOperations.SET_TOPIC, this::putTopic)
-                .add(PermissionOperations.CLEAR_TOPICS, this::deleteTopics)
-                .add(PermissionOperations.CLEAR_TOPIC, this::deleteTopic)
+                .add(PermissionOperations.CLEAR_TOPICS, request -> resources.submitAndRespond(request, topicsDeletion(request)))
+                .add(DeletionOperations.TOPIC_PERMISSIONS, request -> ClusterFacts.previewDeletion(resources, topicsDeletion(request)))
+                .add(PermissionOperations.CLEAR_TOPIC, request -> resources.submitAndRespond(request, topicDeletion(request)))
+                .add(DeletionOperations.TOPIC_PERMISSION, request -> ClusterFacts.previewDeletion(resources, topicDeletion(request)))
                 .add(VhostOperations.TOPIC_PERMISSIONS, this::listTopicsInVhost)
                 .add(UserOperations.TOPIC_PERMISSIONS, this::listTopicsForUser);
     }
@@ -148,12 +153,12 @@ public final class PermissionResource {
         return resources.submitAndRespond(request, new DefinitionChange.PutPermission(permission));
     }
 
-    private HandlerResponse delete(ControlRequest request) {
+    private DefinitionChange deletion(ControlRequest request) {
         UserName user = UserResource.name(request.pathParam("user"));
         if (image().permission(user, request.vhost()) == null) {
             throw ControlApiException.notFound();
         }
-        return resources.submitAndRespond(request, new DefinitionChange.DeletePermission(user, request.vhost()));
+        return new DefinitionChange.DeletePermission(user, request.vhost());
     }
 
     private HandlerResponse getTopics(ControlRequest request) {
@@ -196,18 +201,14 @@ public final class PermissionResource {
         return resources.submitAndRespond(request, new DefinitionChange.PutTopicPermission(permission));
     }
 
-    private HandlerResponse deleteTopics(ControlRequest request) {
+    private DefinitionChange topicsDeletion(ControlRequest request) {
         getTopics(request);
-        return resources.submitAndRespond(
-                request,
-                new DefinitionChange.DeleteTopicPermission(
-                        UserResource.name(request.pathParam("user")), request.vhost(), null));
+        return new DefinitionChange.DeleteTopicPermission(
+                        UserResource.name(request.pathParam("user")), request.vhost(), null);
     }
 
-    private HandlerResponse deleteTopic(ControlRequest request) {
-        return resources.submitAndRespond(
-                request,
-                new DefinitionChange.DeleteTopicPermission(
-                        UserResource.name(request.pathParam("user")), request.vhost(), request.pathParam("exchange")));
+    private static DefinitionChange topicDeletion(ControlRequest request) {
+        return new DefinitionChange.DeleteTopicPermission(
+                        UserResource.name(request.pathParam("user")), request.vhost(), request.pathParam("exchange"));
     }
 }

@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.access;
 
 import io.leveret.model.UndecodedText;
 import io.leveret.model.UserName;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.UserOperations;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.view.UserLimitsView;
@@ -15,6 +16,7 @@ import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.resource.Limits;
 import io.leveret.node.control.resource.ResourceContext;
+import io.leveret.node.control.resource.broker.ClusterFacts;
 import io.leveret.node.control.resource.broker.VhostResource;
 import io.leveret.node.runtime.Randomness;
 import java.nio.charset.StandardCharsets;
@@ -46,10 +48,12 @@ public final class UserResource {
                 .add(UserOperations.GET, this::get)
                 .add(UserOperations.SAVE, this::put)
                 .add(UserOperations.DELETE, this::delete)
+                .add(DeletionOperations.USER, request -> ClusterFacts.previewDeletion(resources, deletion(request)))
                 .add(UserOperations.ALL_LIMITS, this::allLimits)
                 .add(UserOperations.LIMITS, this::limitsOfUser)
                 .add(UserOperations.SET_LIMIT, this::putLimit)
-                .add(UserOperations.CLEAR_LIMIT, this::deleteLimit);
+                .add(UserOperations.CLEAR_LIMIT, this::deleteLimit)
+                .add(DeletionOperations.USER_LIMIT, request -> ClusterFacts.previewDeletion(resources, limitDeletion(request)));
     }
 
     static UserName name(String name) {
@@ -182,8 +186,11 @@ public final class UserResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        UserName user = requireUnprotected(request, request.pathParam("name"));
-        return resources.submitAndRespond(request, new DefinitionChange.DeleteUser(user));
+        return resources.submitAndRespond(request, deletion(request));
+    }
+
+    private DefinitionChange deletion(ControlRequest request) {
+        return new DefinitionChange.DeleteUser(requireUnprotected(request, request.pathParam("name")));
     }
 
     private HandlerResponse bulkDelete(ControlRequest request) {
@@ -241,9 +248,11 @@ public final class UserResource {
     }
 
     private HandlerResponse deleteLimit(ControlRequest request) {
-        resources.submit(
-                request,
-                new DefinitionChange.SetUserLimit(name(request.pathParam("name")), request.pathParam("limit"), null));
+        resources.submit(request, limitDeletion(request));
         return HandlerResponse.noContent();
+    }
+
+    private static DefinitionChange limitDeletion(ControlRequest request) {
+        return new DefinitionChange.SetUserLimit(name(request.pathParam("name")), request.pathParam("limit"), null);
     }
 }

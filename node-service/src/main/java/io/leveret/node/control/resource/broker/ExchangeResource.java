@@ -5,6 +5,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.api.BindingOperations;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.BindingPage;
@@ -18,6 +19,7 @@ import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.PermissionChecker;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -65,6 +67,7 @@ public final class ExchangeResource {
                 .add(ExchangeOperations.GET, this::get)
                 .add(ExchangeOperations.DECLARE, this::declare)
                 .add(ExchangeOperations.DELETE, this::delete)
+                .add(DeletionOperations.EXCHANGE, this::previewDeletion)
                 .add(ExchangeOperations.BINDINGS_FROM, this::bindingsFrom)
                 .add(ExchangeOperations.BINDINGS_PAGE, this::bindingsPage)
                 .add(ExchangeOperations.BINDINGS_TO, this::bindingsToExchange)
@@ -76,7 +79,8 @@ public final class ExchangeResource {
                         request -> HandlerResponse.ok(bindingsBetween(request, binding -> true)))
                 .add(BindingOperations.BIND, this::bind)
                 .add(BindingOperations.GET, request -> HandlerResponse.ok(requireBinding(request)))
-                .add(BindingOperations.UNBIND, this::unbind);
+                .add(BindingOperations.UNBIND, this::unbind)
+                .add(DeletionOperations.BINDING, this::previewUnbinding);
     }
 
     private static ExchangeName name(VhostName vhost, String segment) {
@@ -198,13 +202,23 @@ public final class ExchangeResource {
         return HandlerResponse.createdOrNoContent(!exists);
     }
 
-    private HandlerResponse delete(ControlRequest request) {
+    private ExchangeName requireDeletable(ControlRequest request) {
         ExchangeName name = name(request);
         resources.requireVhost(name.vhost());
         resources.permissions(request).checkDeleteExchange(name);
         if (resources.cluster().image().definitions().exchange(name) == null) {
             throw ControlApiException.notFound();
         }
+        return name;
+    }
+
+    private HandlerResponse previewDeletion(ControlRequest request) {
+        return ClusterFacts.previewDeletion(
+                resources, new DefinitionChange.DeleteExchange(requireDeletable(request), false));
+    }
+
+    private HandlerResponse delete(ControlRequest request) {
+        ExchangeName name = requireDeletable(request);
         Await.result(resources.vhost(request, name.vhost()).deleteExchange(name.value(), request.flag("if-unused")));
         return HandlerResponse.noContent();
     }
@@ -375,6 +389,15 @@ public final class ExchangeResource {
         return value == null || value.isMissingNode() || value.isNull()
                 ? ""
                 : value.isString() ? value.stringValue() : value.toString();
+    }
+
+    private HandlerResponse previewUnbinding(ControlRequest request) {
+        BindingView binding = requireBinding(request);
+        checkAccess(request, binding.routingKey());
+        return ClusterFacts.previewDeletion(
+                resources,
+                new DefinitionChange.Unbind(new BindingDefinition(
+                        source(request), destination(request), binding.routingKey(), binding.arguments())));
     }
 
     private HandlerResponse unbind(ControlRequest request) {

@@ -3,6 +3,7 @@ package io.leveret.node.control.resource.broker;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.api.ClusterOperations;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.ParameterOperations;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.view.GlobalParameterView;
@@ -57,6 +58,7 @@ public final class ParameterResource {
                 .add(ParameterOperations.GET, this::get)
                 .add(ParameterOperations.SET, this::put)
                 .add(ParameterOperations.CLEAR, this::delete)
+                .add(DeletionOperations.PARAMETER, this::previewDeletion)
                 .add(ParameterOperations.LIST_GLOBAL, request -> HandlerResponse.ok(globals(image())))
                 .add(ParameterOperations.GET_GLOBAL, this::getGlobal)
                 .add(ParameterOperations.SET_GLOBAL, this::putGlobal)
@@ -161,13 +163,29 @@ public final class ParameterResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        // For compatibility with release 0.3.0, deleting the replication shovel promotes a passive vhost to active.
-        if (request.pathParam("component").equals(ShovelReader.COMPONENT)
-                && request.pathParam("name").equals(VhostReplicationState.LINK_NAME)
-                && image().role(request.vhost()) == VhostReplicationState.Role.PASSIVE) {
+        if (isPromotion(request)) {
             standby.promote(request);
             return HandlerResponse.noContent();
         }
+        return resources.submitAndRespond(request, deletion(request));
+    }
+
+    private HandlerResponse previewDeletion(ControlRequest request) {
+        if (isPromotion(request)) {
+            throw ControlApiException.badRequest("deleting this shovel promotes the passive vhost '" + request.vhost()
+                    + "', which has no preview. Check the state of the pair first");
+        }
+        return ClusterFacts.previewDeletion(resources, deletion(request));
+    }
+
+    /** For compatibility with release 0.3.0, deleting the replication shovel promotes a passive vhost to active. */
+    private boolean isPromotion(ControlRequest request) {
+        return request.pathParam("component").equals(ShovelReader.COMPONENT)
+                && request.pathParam("name").equals(VhostReplicationState.LINK_NAME)
+                && image().role(request.vhost()) == VhostReplicationState.Role.PASSIVE;
+    }
+
+    private DefinitionChange deletion(ControlRequest request) {
         if (request.pathParam("component").equals(RuntimeParameters.POLICY)) {
             throw ControlApiException.badRequest("policies may not be cleared using this method");
         }
@@ -177,10 +195,7 @@ public final class ParameterResource {
         }
         permissions(request).checkChange(current);
         refuseIfStatic(request.vhost(), request.pathParam("component"), request.pathParam("name"));
-        return resources.submitAndRespond(
-                request,
-                RuntimeParameters.deleteChange(
-                        request.vhost(), request.pathParam("component"), request.pathParam("name")));
+        return RuntimeParameters.deleteChange(request.vhost(), request.pathParam("component"), request.pathParam("name"));
     }
 
     private HandlerResponse getGlobal(ControlRequest request) {

@@ -9,7 +9,6 @@ import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.IneffectiveSettings;
 import io.leveret.model.definition.PolicyDefinition;
-import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValidation;
 import io.leveret.model.definition.QueueDefinition;
@@ -18,9 +17,10 @@ import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.PolicyDiagnostics;
-import io.leveret.node.cluster.metadata.ClusterCommand;
+import io.leveret.node.broker.definitions.PolicyReplacement;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.FeatureFlags;
+import io.leveret.node.control.effects.Effects;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
@@ -30,7 +30,6 @@ import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.PolicyReports;
 import io.leveret.node.control.view.PolicyUsages;
-import io.leveret.node.control.view.SettingsDiff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -252,70 +251,42 @@ public final class PolicyResource {
         if (before.definitions().vhost(vhost) == null) {
             throw ControlApiException.vhostNotFound();
         }
-        ClusterImage after = withChange(before, putChange(policy, isOperator));
         String plannedExchange =
                 request.json().path(PolicyOperations.CREATES_QUEUE).asBoolean(false)
                                 && policy.definition().get(PolicyKey.DEAD_LETTER_EXCHANGE.key()) instanceof String name
                         ? name
                         : "";
-        SettingsDiff diff = SettingsDiff.of(before.definitions(), after.definitions(), vhost, plannedExchange);
-        List<String> kept = isOperator ? List.of() : keptByInherit(before, policy, diff);
-        PolicyUsage usage = usage(after.definitions(), policy, isOperator);
-        return HandlerResponse.ok(PolicyEffects.of(resources.cluster(), before, after, usage, diff, kept));
-    }
-
-    /** Returns the keys that fewer objects would lose if the policy inherited; none while the cluster cannot do so. */
-    private static List<String> keptByInherit(ClusterImage image, PolicyDefinition policy, SettingsDiff diff) {
-        Map<String, Integer> displaced = diff.countDisplacedBy(policy.name());
-        boolean isSupported = image.isEnabled(Feature.POLICY_INHERITANCE)
-                || new FeatureFlags(image)
-                        .nodesLacking(Feature.POLICY_INHERITANCE)
-                        .isEmpty();
-        if (displaced.isEmpty() || !isSupported || PolicyInheritance.inherits(policy.definition())) {
-            return List.of();
-        }
-        Map<String, Object> keys = new TreeMap<>(policy.definition());
-        keys.put(PolicyKey.INHERIT.key(), true);
-        PolicyDefinition inheriting = new PolicyDefinition(
-                policy.vhost(), policy.name(), policy.pattern(), policy.applyTo(), policy.priority(), keys);
-        DefinitionsImage after =
-                putChange(inheriting, false).applyTo(image.definitions()).image();
-        Map<String, Integer> remaining =
-                SettingsDiff.of(image.definitions(), after, policy.vhost()).countDisplacedBy(policy.name());
-        return displaced.entrySet().stream()
-                .filter(entry -> remaining.getOrDefault(entry.getKey(), 0) < entry.getValue())
-                .map(Map.Entry::getKey)
-                .toList();
+        PolicyDefinition old = policies(before.definitions(), vhost, isOperator).get(policy.name());
+        return preview(
+                before, putChange(policy, isOperator), new PolicyReplacement(isOperator, old, policy), plannedExchange);
     }
 
     private HandlerResponse previewDeletion(ControlRequest request, boolean isOperator) {
-        VhostName vhost = request.vhost();
-        ClusterImage before = resources.requireVhost(vhost);
+        ClusterImage before = resources.requireVhost(request.vhost());
         PolicyDefinition policy =
-                policies(before.definitions(), vhost, isOperator).get(request.pathParam("name"));
+                policies(before.definitions(), request.vhost(), isOperator).get(request.pathParam("name"));
         if (policy == null) {
             throw ControlApiException.notFound();
         }
-        ClusterImage after = withChange(before, deleteChange(request, isOperator));
-        SettingsDiff diff = SettingsDiff.of(before.definitions(), after.definitions(), vhost);
-        PolicyUsage usage = usage(before.definitions(), policy, isOperator);
-        return HandlerResponse.ok(PolicyEffects.of(resources.cluster(), before, after, usage, diff, List.of()));
+        return preview(before, deleteChange(request, isOperator), new PolicyReplacement(isOperator, policy, null), "");
     }
 
-    private static ClusterImage withChange(ClusterImage image, DefinitionChange change) {
-        return image.apply(image.index() + 1, new ClusterCommand.Define(change)).image();
+    private HandlerResponse preview(
+            ClusterImage before, DefinitionChange change, PolicyReplacement replacement, String plannedExchange) {
+        boolean canInherit = before.isEnabled(Feature.POLICY_INHERITANCE)
+                || new FeatureFlags(before)
+                        .nodesLacking(Feature.POLICY_INHERITANCE)
+                        .isEmpty();
+        return HandlerResponse.ok(Effects.previewPolicy(
+                before.definitions(),
+                change.applyTo(before.definitions()).image(),
+                replacement,
+                new ClusterFacts(resources, before),
+                plannedExchange,
+                canInherit));
     }
 
     private static Map<String, PolicyDefinition> policies(DefinitionsImage image, VhostName vhost, boolean isOperator) {
         return isOperator ? image.operatorPolicies(vhost) : image.policies(vhost);
-    }
-
-    /** Computes which queues a policy matches and applies to. Operator policies compete only with each other. */
-    private static PolicyUsage usage(DefinitionsImage image, PolicyDefinition policy, boolean isOperator) {
-        VhostName vhost = policy.vhost();
-        return new PolicyUsages(
-                        policies(image, vhost, isOperator),
-                        image.allQueues(vhost).values())
-                .usageOf(policy);
     }
 }

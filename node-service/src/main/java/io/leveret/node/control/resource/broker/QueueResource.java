@@ -3,6 +3,7 @@ package io.leveret.node.control.resource.broker;
 import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.MessageOperations;
 import io.leveret.model.api.Operation;
 import io.leveret.model.api.PeerOperations;
@@ -71,6 +72,7 @@ public final class QueueResource {
                 .add(QueueOperations.GET, this::get)
                 .add(QueueOperations.DECLARE, this::declare)
                 .add(QueueOperations.DELETE, this::delete)
+                .add(DeletionOperations.QUEUE, this::previewDeletion)
                 .add(QueueOperations.PURGE, this::purge)
                 .add(QueueOperations.ACTION, this::runAction)
                 .add(MessageOperations.TRACE, this::trace)
@@ -243,10 +245,19 @@ public final class QueueResource {
         }
     }
 
-    private HandlerResponse delete(ControlRequest request) {
+    private QueueName requireDeletable(ControlRequest request) {
         QueueName name = name(request);
         requireExists(name);
         resources.permissions(request).checkDeleteQueue(name);
+        return name;
+    }
+
+    private HandlerResponse previewDeletion(ControlRequest request) {
+        return ClusterFacts.previewDeletion(resources, new DefinitionChange.DeleteQueue(requireDeletable(request)));
+    }
+
+    private HandlerResponse delete(ControlRequest request) {
+        QueueName name = requireDeletable(request);
         String note = describeContents(name);
         boolean isOperator = request.login() == null;
         if (isOperator && !request.flag("if-unused") && !request.flag("if-empty")) {

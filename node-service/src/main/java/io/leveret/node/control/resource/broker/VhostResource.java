@@ -2,7 +2,9 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.DeletionOperations;
 import io.leveret.model.api.VhostOperations;
+import io.leveret.model.control.DeletionPreview;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.QueueType;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -65,12 +68,14 @@ public final class VhostResource {
                 .add(VhostOperations.GET, this::get)
                 .add(VhostOperations.SAVE, this::put)
                 .add(VhostOperations.DELETE, this::delete)
+                .add(DeletionOperations.VHOST, this::previewDeletion)
                 .add(VhostOperations.PROTECT, request -> setProtection(request, true))
                 .add(VhostOperations.UNPROTECT, request -> setProtection(request, false))
                 .add(VhostOperations.ALL_LIMITS, this::allLimits)
                 .add(VhostOperations.LIMITS, this::limitsOfVhost)
                 .add(VhostOperations.SET_LIMIT, this::putLimit)
-                .add(VhostOperations.CLEAR_LIMIT, this::deleteLimit);
+                .add(VhostOperations.CLEAR_LIMIT, this::deleteLimit)
+                .add(DeletionOperations.VHOST_LIMIT, this::previewLimitDeletion);
     }
 
     private List<NodeReport> reports(ControlRequest request, ClusterView cluster, Selection selection) {
@@ -249,8 +254,17 @@ public final class VhostResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
+        return handleDeletion(request, deletion -> resources.submitAndRespond(request, deletion));
+    }
+
+    private HandlerResponse previewDeletion(ControlRequest request) {
+        return handleDeletion(request, deletion -> ClusterFacts.previewDeletion(resources, deletion));
+    }
+
+    private static HandlerResponse handleDeletion(
+            ControlRequest request, Function<DefinitionChange, HandlerResponse> handler) {
         try {
-            return resources.submitAndRespond(request, new DefinitionChange.DeleteVhost(request.vhost()));
+            return handler.apply(new DefinitionChange.DeleteVhost(request.vhost()));
         } catch (ControlApiException e) {
             // Only a protected vhost is refused with 400, and RabbitMQ 4 responds to that with 412.
             throw e.status() == 400 ? new ControlApiException(412, "precondition_failed", e.reason()) : e;
@@ -311,6 +325,13 @@ public final class VhostResource {
         return storeLimits(request, limits);
     }
 
+    private HandlerResponse previewLimitDeletion(ControlRequest request) {
+        Map<String, Object> limits = mutableLimits(request.vhost());
+        return limits.remove(request.pathParam("limit")) == null
+                ? HandlerResponse.ok(new DeletionPreview(List.of()))
+                : ClusterFacts.previewDeletion(resources, limitsChange(request.vhost(), limits));
+    }
+
     private HandlerResponse deleteLimit(ControlRequest request) {
         Map<String, Object> limits = mutableLimits(request.vhost());
         return limits.remove(request.pathParam("limit")) == null
@@ -329,13 +350,14 @@ public final class VhostResource {
     }
 
     private HandlerResponse storeLimits(ControlRequest request, Map<String, Object> limits) {
-        VhostName vhost = request.vhost();
-        resources.submit(
-                request,
-                limits.isEmpty()
-                        ? new DefinitionChange.DeleteParameter(vhost, LIMITS_COMPONENT, LIMITS_NAME)
-                        : new DefinitionChange.PutParameter(new ParameterDefinition(
-                                vhost, LIMITS_COMPONENT, LIMITS_NAME, Map.copyOf(limits), null)));
+        resources.submit(request, limitsChange(request.vhost(), limits));
         return HandlerResponse.noContent();
+    }
+
+    private static DefinitionChange limitsChange(VhostName vhost, Map<String, Object> limits) {
+        return limits.isEmpty()
+                ? new DefinitionChange.DeleteParameter(vhost, LIMITS_COMPONENT, LIMITS_NAME)
+                : new DefinitionChange.PutParameter(
+                        new ParameterDefinition(vhost, LIMITS_COMPONENT, LIMITS_NAME, Map.copyOf(limits), null));
     }
 }

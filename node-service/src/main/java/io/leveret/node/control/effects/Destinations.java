@@ -1,0 +1,184 @@
+package io.leveret.node.control.effects;
+
+import io.leveret.model.definition.BindingDefinition;
+import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.deadletter.DeadLetterTarget;
+import io.leveret.node.broker.exchange.Exchange;
+import io.leveret.node.broker.exchange.MessageRouter;
+import io.leveret.node.broker.exchange.RouteDependency;
+import io.leveret.node.broker.exchange.RoutingInput;
+import io.leveret.node.broker.message.MessageProperties;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the queues that dead letters and unroutable messages reach in one state of a vhost. Where the route depends on
+ * the message, any binding is assumed to match. Deterministic. Not thread-safe.
+ */
+final class Destinations {
+    /** Limits the work for each exchange, of which there may be one per queue. */
+    private static final int MAX_QUEUES = 100;
+
+    private static final int MAX_VISITED_EXCHANGES = 1_000;
+
+    private final VhostState state;
+    private final String plannedExchange;
+    private final Map<String, Optional<Exchange>> exchanges = new HashMap<>();
+    private final Map<String, Reach> byExchange = new HashMap<>();
+    private final Map<String, Reach> byKeylessExchange = new HashMap<>();
+    private final Map<DeadLetterTarget, Reach> byTarget = new HashMap<>();
+
+    /** @param plannedExchange an exchange that the caller will create and bind unless it has bindings; may be empty */
+    Destinations(VhostState state, String plannedExchange) {
+        this.state = state;
+        this.plannedExchange = plannedExchange;
+    }
+
+    /**
+     * The queues that messages reach.
+     *
+     * @param isOpen whether they may also reach other queues
+     */
+    record Reach(Set<String> queues, boolean isOpen) {
+        static final Reach NONE = new Reach(Set.of(), false);
+        static final Reach ANY = new Reach(Set.of(), true);
+
+        boolean isEmpty() {
+            return !isOpen && queues.isEmpty();
+        }
+
+        boolean hasOtherThan(String queue) {
+            return isOpen || queues.size() > (queues.contains(queue) ? 1 : 0);
+        }
+
+        /** Returns a queue that {@code next} certainly lacks, or null. */
+        @Nullable
+        String findMissingIn(Reach next) {
+            if (!next.isOpen) {
+                for (String queue : queues) {
+                    if (!next.queues.contains(queue)) {
+                        return queue;
+                    }
+                }
+            }
+            return null;
+        }
+    }
+
+    Reach ofDeadLetters(QueueDefinition source, DeadLetterTarget target) {
+        if (!target.exchange().isEmpty()) {
+            return byTarget.computeIfAbsent(target, this::route);
+        } else if (target.routingKey() != null) {
+            return existing(Set.of(target.routingKey()));
+        }
+        // Dead letters keep their routing key. Without a binding, that can only be the name of their queue.
+        return state.image.bindingsTo(source.name()).isEmpty()
+                ? existing(Set.of(source.name().value()))
+                : Reach.ANY;
+    }
+
+    /** Returns the queues that any message to this exchange may reach. */
+    Reach behind(String exchange) {
+        return byExchange.computeIfAbsent(exchange, this::search);
+    }
+
+    /** Says why dead letters reach no other queue. */
+    String describeDeadEnd(DeadLetterTarget target, Reach reach) {
+        if (!reach.isEmpty()) {
+            return "dead letters return to the queue that they left";
+        }
+        return target.exchange().isEmpty()
+                ? "queue '" + target.routingKey() + "' does not exist"
+                : describeDeadEnd(target.exchange());
+    }
+
+    String describeDeadEnd(String exchange) {
+        return "exchange '" + exchange + "' "
+                + (state.exchanges().containsKey(exchange) ? "has no matching binding to a queue" : "does not exist");
+    }
+
+    private Reach route(DeadLetterTarget target) {
+        String name = target.exchange();
+        Exchange start = exchange(name);
+        if (name.equals(plannedExchange) && (start == null || start.bindings().isEmpty())) {
+            return Reach.ANY;
+        } else if (target.routingKey() == null || start == null) {
+            return behind(name);
+        }
+        Reach known = byKeylessExchange.get(name);
+        if (known != null) {
+            return known;
+        }
+        RoutingInput input =
+                new RoutingInput(List.of(target.routingKey()), Map.of(), MessageProperties.of(MessageProperties.NONE));
+        MessageRouter.Result result = MessageRouter.route(start, input, this::exchange);
+        Reach reach = result.dependency() == RouteDependency.PROPERTIES ? behind(name) : existing(result.queues());
+        if (!start.matchesByKey() && result.dependency() != RouteDependency.KEYS) {
+            byKeylessExchange.put(name, reach);
+        }
+        return reach;
+    }
+
+    private Reach existing(Set<String> names) {
+        if (names.size() > MAX_QUEUES) {
+            return Reach.ANY;
+        }
+        Set<String> queues = new TreeSet<>(names);
+        queues.removeIf(name -> !state.queues().containsKey(name));
+        return new Reach(queues, false);
+    }
+
+    private Reach search(String start) {
+        Set<String> visited = new HashSet<>(Set.of(start));
+        Deque<String> pending = new ArrayDeque<>(visited);
+        Set<String> queues = new TreeSet<>();
+        for (String name = pending.poll(); name != null; name = pending.poll()) {
+            if (name.isEmpty()) {
+                return Reach.ANY;
+            }
+            ExchangeDefinition exchange = state.exchanges().get(name);
+            if (exchange == null) {
+                continue;
+            }
+            Set<BindingDefinition> bindings = state.image.bindingsFrom(exchange.name());
+            for (BindingDefinition binding : bindings) {
+                String destination = binding.destination().name();
+                if (binding.destination().kind() == BindingDefinition.Kind.QUEUE) {
+                    queues.add(destination);
+                } else if (visited.add(destination)) {
+                    pending.add(destination);
+                }
+                if (queues.size() > MAX_QUEUES || (queues.size() > 1 && visited.size() > MAX_VISITED_EXCHANGES)) {
+                    return Reach.ANY;
+                }
+            }
+            String alternate = state.alternateOf(exchange);
+            boolean matchesAll = exchange.type().equals("fanout") && !bindings.isEmpty();
+            if (alternate != null && !matchesAll && visited.add(alternate)) {
+                pending.add(alternate);
+            }
+        }
+        return new Reach(queues, false);
+    }
+
+    private @Nullable Exchange exchange(String name) {
+        return exchanges
+                .computeIfAbsent(
+                        name,
+                        key -> Optional.ofNullable(state.exchanges().get(name))
+                                .map(definition -> new Exchange(
+                                        definition,
+                                        state.alternateOf(definition),
+                                        state.image.bindingsFrom(definition.name()))))
+                .orElse(null);
+    }
+}

@@ -1,0 +1,201 @@
+package io.leveret.node.control.effects;
+
+import static io.leveret.node.control.effects.Scenario.VHOST;
+import static io.leveret.node.control.effects.Scenario.codes;
+import static io.leveret.node.control.effects.Scenario.exchange;
+import static io.leveret.node.control.effects.Scenario.policy;
+import static io.leveret.node.control.effects.Scenario.sentences;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.leveret.model.QueueName;
+import io.leveret.model.control.Behaviour;
+import io.leveret.model.control.QueueMeasure;
+import io.leveret.model.control.SettingsChange;
+import io.leveret.model.control.SettingsChange.KeyChange;
+import io.leveret.model.control.Severity;
+import io.leveret.node.broker.definitions.DefinitionChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class QueueEffectsTest {
+    private static final String RETRY = "'delayed-retry-type':'all','delayed-retry-min':100";
+
+    private final Scenario scenario = new Scenario();
+
+    @BeforeEach
+    void declareQueues() {
+        List.of("q1", "q2", "dead").forEach(name -> scenario.declare(name, ""));
+        scenario.bind("amq.topic", "dead", "dead.*");
+    }
+
+    @Test
+    void groupsEqualChangesAndNamesTheirCause() {
+        scenario.put("retry", 0, RETRY);
+
+        assertThat(sentences(scenario.put("unique", 1, "'x-message-deduplication':true,'queue-mode':'lazy'")))
+                .containsExactly(
+                        "2 queues will redeliver requeued messages without a delay, because delayed-retry-type and"
+                                + " delayed-retry-min from 'retry' no longer apply",
+                        "2 queues will drop duplicates, because 'unique' sets x-message-deduplication = true",
+                        "2 queues gain queue-mode = lazy from 'unique'");
+    }
+
+    @Test
+    void movingAValueToAnotherPolicyChangesNothing() {
+        scenario.put("old", 0, RETRY);
+
+        assertThat(scenario.put("new", 1, RETRY)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'max-length':5 | 'max-length':4 | drops_oldest
+            'max-length':5 | 'max-length':6 | holds_more
+            'max-length':5 | 'max-length-bytes':9 | drops_oldest holds_more
+            'max-length':5 | 'max-length':4,'overflow':'reject-publish' | refuses_publishes setting_changed
+            'max-length':5,'overflow':'reject-publish' | 'max-length':5 | drops_oldest
+            | 'max-length':4,'overflow':'reject-publish' | refuses_when_full
+            | 'overflow':'reject-publish' | key_without_effect setting_changed
+            | 'message-ttl':5 | expires_messages
+            'message-ttl':5,'expires':5 | | keeps_messages_longer keeps_queue_longer
+            'expires':6 | 'expires':5 | expires_queue
+            | 'consumer-timeout':5 | consumer_timeout_shorter
+            | 'consumer-timeout':0 | consumer_timeout_longer
+            | 'consumer-timeout':1800000 | setting_changed
+            | 'ha-mode':'all','ha-sync-mode':'automatic' | more_replicas
+            'ha-mode':'all' | 'ha-mode':'exactly','ha-params':2 | fewer_replicas setting_changed
+            'ha-mode':'all' | 'ha-mode':'all','ha-promote-on-shutdown':'always' | weaker_failover
+            'ha-mode':'all' | 'ha-mode':'all','ha-min-in-sync':2 | stronger_failover
+            'ha-mode':'all' | 'ha-mode':'all','delivery-limit':5 | fewer_replicas policy_not_applied
+            'x-message-deduplication':true | 'x-message-deduplication':false | accepts_duplicates
+            'x-message-deduplication':true | 'x-message-deduplication':true,'x-cache-ttl':5 | deduplication_widened
+            'x-message-deduplication':true | 'x-message-deduplication':true,'x-deduplication-header':'b' | deduplication_narrowed
+            'delayed-retry-type':'disabled','delivery-limit':1 | 'delayed-retry-type':'disabled' | allows_more_deliveries
+            | 'dead-letter-exchange':'amq.topic' | dead_letters_kept[rejected,expired]
+            'dead-letter-exchange':'amq.topic' | | dead_letters_lost[rejected,expired]
+            'dead-letter-exchange':'missing' | | dead_lettering_stopped
+            'dead-letter-exchange':'missing' | 'dead-letter-exchange':'missing','message-ttl':5 | expires_messages
+            'dead-letter-exchange':'amq.topic' | 'dead-letter-exchange':'amq.topic','dead-letter-reasons':['rejected'] | dead_letters_lost[expired]
+            'dead-letter-exchange':'amq.topic' | 'dead-letter-exchange':'amq.topic','max-length':1 | drops_oldest dead_letters_kept[maxlen]
+            'dead-letter-exchange':'amq.topic' | 'dead-letter-exchange':'amq.topic','dead-letter-routing-key':'dead.a' | dead_letters_redirected[rejected,expired]
+            'dead-letter-exchange':'amq.topic','dead-letter-strategy':'at-least-once' | 'dead-letter-exchange':'amq.topic' | dead_letters_at_most_once
+            """)
+    void comparesBehaviour(String before, String after, String expected) {
+        scenario.put("p", 0, before);
+
+        assertThat(codes(scenario.put("p", 0, after))).isEqualTo(expected);
+    }
+
+    @Test
+    void separatesRingBuffersAndFullQueuesFromThoseThatOnlyGainALimit() {
+        scenario.declare("q.ring", "'x-max-length':3");
+        scenario.declare("q.bytes", "'x-max-length-bytes':3");
+        scenario.declare("q.silent", "");
+        scenario.silentQueues.add("q.silent");
+        scenario.statistics.put("q2", Map.of(QueueMeasure.MESSAGES, 10L));
+
+        List<SettingsChange> effects = scenario.put("limit", 0, "'max-length':10,'overflow':'reject-publish'");
+
+        assertThat(names(effects, Behaviour.REFUSES_PUBLISHES)).containsExactlyInAnyOrder("q.ring", "q.bytes");
+        assertThat(names(effects, Behaviour.ALREADY_FULL)).containsExactly("q2", "q.silent");
+        assertThat(names(effects, Behaviour.REFUSES_WHEN_FULL)).containsExactly("q.silent", "q1", "q2");
+        assertThat(effects).map(SettingsChange::severity).isSorted();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            | | there is no dead-letter-exchange
+            missing | | exchange 'missing' does not exist
+            amq.fanout | | has no matching binding to a queue
+            amq.topic | other | has no matching binding to a queue
+            amq.topic | dead.letter |
+            amq.topic | |
+            `` | dead |
+            `` | missing | queue 'missing' does not exist
+            `` | q1 | return to the queue that they left
+            `` | | return to the queue that they left
+            """)
+    void checksThatDeadLettersReachAQueue(String exchange, String key, String problem) {
+        List<SettingsChange> effects = scenario.put(
+                "retry",
+                0,
+                RETRY + ",'delivery-limit':5,'dead-letter-strategy':'at-least-once'"
+                        + (exchange == null ? "" : ",'dead-letter-exchange':'" + exchange + "'")
+                        + (key == null ? "" : ",'dead-letter-routing-key':'" + key + "'"));
+
+        if (problem == null) {
+            assertThat(effects).isNotEmpty().allMatch(effect -> effect.severity() == Severity.INFO);
+        } else {
+            assertThat(effects.get(0).sentence()).endsWith(problem);
+            assertThat(effects.get(0).effect()).isEqualTo(SettingsChange.UNROUTABLE);
+            assertThat(effects.get(0).isRisky()).isTrue();
+        }
+    }
+
+    @Test
+    void followsEachQueuesOwnDeadLetterKey() {
+        scenario.declare("a", "'x-dead-letter-exchange':'amq.topic','x-dead-letter-routing-key':'dead.a'");
+        assertThat(codes(scenario.declare("b", "'x-dead-letter-exchange':'amq.topic','x-dead-letter-routing-key':'b'")))
+                .isEqualTo("dead_letters_unroutable[rejected,expired]");
+
+        List<SettingsChange> effects = scenario.apply(new DefinitionChange.DeleteQueue(new QueueName(VHOST, "dead")));
+
+        assertThat(codes(effects)).isEqualTo("dead_letters_lost[rejected,expired] queue_deleted");
+        assertThat(effects.get(0).names()).containsExactly("a");
+        assertThat(names(scenario.bind("amq.topic", "q1", "b"), Behaviour.DEAD_LETTERS_KEPT))
+                .containsExactly("b");
+    }
+
+    @Test
+    void reportsATargetThatStopsGettingDeadLetters() {
+        scenario.bind("amq.fanout", "dead", "");
+        scenario.bind("amq.fanout", "q2", "");
+        scenario.declare("a", "'x-dead-letter-exchange':'amq.fanout'");
+
+        assertThat(sentences(scenario.unbind("amq.fanout", "dead", "")))
+                .contains("1 queue will no longer send rejected and expired messages to queue 'dead'");
+    }
+
+    @Test
+    void skipsAQueueWhoseArgumentWins() {
+        scenario.declare("q3", "'x-max-length':1");
+
+        List<SettingsChange> effects = scenario.put("p", 0, "'max-length':5");
+
+        assertThat(names(effects, Behaviour.DROPS_OLDEST)).containsExactly("q1", "q2");
+        assertThat(sentences(effects))
+                .contains("Policy 'p' sets max-length without effect in 1 of 3 cases, because an argument wins");
+    }
+
+    @Test
+    void boundsTheListWithoutLosingAnObjectOrAKey() {
+        List<DefinitionChange> changes = new ArrayList<>();
+        for (int i = 0; i < 300; i++) {
+            scenario.declare("n" + i, "");
+            changes.add(new DefinitionChange.PutPolicy(
+                    policy("p" + i, "^n" + i + "$", 0, i == 99 ? "'max-length-bytes':1" : "'max-length':" + i)));
+        }
+        changes.add(new DefinitionChange.PutPolicy(policy("lazy", "q1", 0, "'queue-mode':'lazy'")));
+
+        List<SettingsChange> effects = scenario.apply(changes.toArray(DefinitionChange[]::new));
+
+        assertThat(effects).hasSize(EffectList.MAX_ENTRIES);
+        assertThat(effects.stream().mapToInt(SettingsChange::count).sum()).isEqualTo(301);
+        assertThat(effects)
+                .flatMap(SettingsChange::keys)
+                .map(KeyChange::key)
+                .contains("max-length", "max-length-bytes", "queue-mode");
+    }
+
+    private static List<String> names(List<SettingsChange> effects, Behaviour behaviour) {
+        return effects.stream()
+                .filter(effect -> effect.has(behaviour))
+                .flatMap(effect -> effect.names().stream())
+                .toList();
+    }
+}
