@@ -102,6 +102,11 @@ public final class DefinitionsImport {
         return plan.steps().stream().map(Step::change);
     }
 
+    /** Returns the notes as a plan shows them. */
+    List<String> notes() {
+        return ImportNotes.lines(file, report());
+    }
+
     /** Whether any entry of the file is invalid. */
     boolean hasRefusedEntries() {
         return file.entries().anyMatch(ImportEntry::isRefused);

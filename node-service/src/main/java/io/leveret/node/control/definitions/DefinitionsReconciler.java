@@ -1,7 +1,6 @@
 package io.leveret.node.control.definitions;
 
 import io.leveret.model.ExchangeName;
-import io.leveret.model.PasswordRedactor;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.SettingsChange;
 import io.leveret.model.definition.ExchangeDefinition;
@@ -93,9 +92,7 @@ final class DefinitionsReconciler {
                 diff.view(),
                 effects.apply(after),
                 pruning.kept(),
-                additions.report().remarks().stream()
-                        .map(PasswordRedactor.HIDDEN::redact)
-                        .toList(),
+                additions.notes(),
                 pruning.unmanaged());
     }
 

@@ -116,6 +116,10 @@ final class ImportEntry {
         addNote(note);
     }
 
+    boolean hasNotes() {
+        return !notes.isEmpty();
+    }
+
     List<String> differences() {
         return List.copyOf(differences);
     }

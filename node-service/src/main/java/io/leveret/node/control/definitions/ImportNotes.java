@@ -1,6 +1,7 @@
 package io.leveret.node.control.definitions;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.PasswordRedactor;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.DelayedRetry;
@@ -13,6 +14,7 @@ import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyPrecedence;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.ResolvedSettings;
+import io.leveret.model.view.ImportReport;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -58,6 +60,16 @@ final class ImportNotes {
         checkPolicyMatches(file.entries("policies"), image);
         PatternReview.addNotes(file);
         new PolicyReview(file, image, cluster).notes(MissingNode.getInstance()).forEach(ImportEntry::addNote);
+    }
+
+    /** Returns the report's notes without passwords, and the number of those that exceed its limit. */
+    static List<String> lines(DefinitionsFile file, ImportReport report) {
+        List<String> remarks = report.remarks();
+        long unlisted = file.entries().filter(ImportEntry::hasNotes).count() - remarks.size();
+        return Stream.concat(
+                        remarks.stream().map(PasswordRedactor.HIDDEN::redact),
+                        unlisted > 0 ? Stream.of("objects with notes that are not listed: " + unlisted) : Stream.empty())
+                .toList();
     }
 
     private Stream<ImportEntry> imported(String section) {

@@ -148,7 +148,7 @@ final class PrunePlanner {
 
         planSettings(vhost, policies);
         for (String queue : surplus) {
-            String reason = used.getOrDefault(queue, routes.reasonFor(RoutingGraph.queue(queue)));
+            String reason = used.containsKey(queue) ? used.get(queue) : routes.reasonFor(RoutingGraph.queue(queue));
             var deletion = new DefinitionChange.DeleteQueue(new QueueName(vhost, queue));
             if (!removeOrKeep(describe("queue", queue, vhost), deletion, reason, routes)) {
                 routes.addQueue(queue);

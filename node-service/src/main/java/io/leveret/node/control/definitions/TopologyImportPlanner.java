@@ -189,7 +189,7 @@ final class TopologyImportPlanner {
 
     /** Returns the arguments as an import reads them from an export, which loses a client's numeric types. */
     static Map<String, Object> exportedArguments(Map<String, Object> arguments) {
-        return Json.toMap(Json.parse(Json.toBytes(arguments)));
+        return arguments.isEmpty() ? arguments : Json.toMap(Json.parse(Json.toBytes(arguments)));
     }
 
     private static void throwIfPresent(Optional<String> error) {

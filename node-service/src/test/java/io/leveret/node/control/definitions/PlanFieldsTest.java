@@ -7,6 +7,8 @@ import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.node.control.http.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -154,6 +156,17 @@ class PlanFieldsTest extends PlanTestBase {
 
         assertThat(plan("", file).notes()).anyMatch(line -> line.contains(note));
         assertThat(dryRun("", file).remarks()).anyMatch(line -> line.contains(note));
+    }
+
+    @Test
+    void countsNotesThatItDoesNotList() {
+        String queues = IntStream.range(0, 1_005)
+                .mapToObj(i -> "{'name':'q" + i + "','args':{}}")
+                .collect(Collectors.joining(","));
+
+        assertThat(plan("/v", "{'queues':[" + queues + "]}").notes())
+                .hasSize(1_001)
+                .endsWith("objects with notes that are not listed: 5");
     }
 
     @Test
