@@ -119,7 +119,8 @@ final class AccessImportPlanner {
                     ? VhostResource.parseTags(used).equals(VhostResource.parseTags(nested))
                     : used.equals(nested);
             if (!isSame && entry.json().path(METADATA).hasNonNull(field)) {
-                entry.addNote("metadata.%s is ignored, because %s differs from it. Change both".formatted(field, field));
+                entry.addNote(
+                        "metadata.%s is ignored, because %s differs from it. Change both".formatted(field, field));
             }
         }
     }
@@ -129,8 +130,8 @@ final class AccessImportPlanner {
         if (before.vhost(name) != null || plan.image().vhost(name) == null) {
             return;
         }
-        boolean hasType = VhostResource.specifiesQueueType(
-                vhostField(entry, QUEUE_TYPE).asString(""));
+        boolean hasType =
+                VhostResource.specifiesQueueType(vhostField(entry, QUEUE_TYPE).asString(""));
         initializer.initialChanges(name, user -> plan.image().user(user) != null, random).stream()
                 .filter(change -> !(hasType && change instanceof DefinitionChange.SetVhostSettings))
                 .forEach(change -> plan.addUpdate(entry, change));

@@ -135,7 +135,8 @@ final class DefinitionsDiff {
     private static Map<String, JsonNode> flatten(JsonNode object) {
         Map<String, JsonNode> fields = new TreeMap<>();
         for (Map.Entry<String, JsonNode> field : object.properties()) {
-            if (field.getValue().isObject() && !(field.getValue().isEmpty() && field.getKey().equals("value"))) {
+            if (field.getValue().isObject()
+                    && !(field.getValue().isEmpty() && field.getKey().equals("value"))) {
                 addNested(field.getKey(), field.getValue(), fields);
             } else {
                 fields.put(field.getKey(), field.getValue());

@@ -4,7 +4,6 @@ import io.leveret.model.RabbitMq;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.Creator;
-import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
@@ -165,7 +164,8 @@ public final class DefinitionsExport {
             DefinitionsImage image, Collection<VhostName> vhosts, boolean withVhost, boolean isStable) {
         return vhosts.stream()
                 .flatMap(vhost -> image.exchanges(vhost).values().stream())
-                .filter(exchange -> isExported(exchange.name().value()) && !(isStable && RuntimeObjects.includes(exchange)))
+                .filter(exchange ->
+                        isExported(exchange.name().value()) && !(isStable && RuntimeObjects.includes(exchange)))
                 .map(exchange -> new ExportedExchange(
                         exchange.name().value(),
                         vhostOrNull(exchange.name().vhost(), withVhost),

@@ -172,7 +172,8 @@ public final class DefinitionsResource {
     private HandlerResponse reconcile(ControlRequest request, @Nullable VhostName vhost, boolean shouldApply) {
         JsonNode json = parse(request);
         PlanValidator.checkSections(json);
-        DefinitionsFile file = new DefinitionsFile(vhost).add("", json).skipReservedQueues().forPlan();
+        DefinitionsFile file =
+                new DefinitionsFile(vhost).add("", json).skipReservedQueues().forPlan();
         MetadataStore store = resources.requireWritable();
         if (shouldApply) {
             List.of(Feature.POLICY_BATCHES, Feature.ATOMIC_DELETION).forEach(resources::requireFeature);

@@ -96,7 +96,8 @@ final class FileIndex {
     /** Whether the binding has a temporary end that the file does not mention. */
     boolean isTemporary(BindingDefinition binding, DefinitionsImage image) {
         return Stream.of(RoutingGraph.exchange(binding.source().value()), binding.destination())
-                .anyMatch(end -> RuntimeObjects.includes(end, binding.vhost(), image) && !mentions(binding.vhost(), end));
+                .anyMatch(
+                        end -> RuntimeObjects.includes(end, binding.vhost(), image) && !mentions(binding.vhost(), end));
     }
 
     static String nameOf(BindingDefinition binding) {

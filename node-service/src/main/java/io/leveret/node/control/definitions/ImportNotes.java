@@ -68,7 +68,9 @@ final class ImportNotes {
         long unlisted = file.entries().filter(ImportEntry::hasNotes).count() - remarks.size();
         return Stream.concat(
                         remarks.stream().map(PasswordRedactor.HIDDEN::redact),
-                        unlisted > 0 ? Stream.of("objects with notes that are not listed: " + unlisted) : Stream.empty())
+                        unlisted > 0
+                                ? Stream.of("objects with notes that are not listed: " + unlisted)
+                                : Stream.empty())
                 .toList();
     }
 
@@ -86,7 +88,8 @@ final class ImportNotes {
 
     /** Adds the notes that depend on the queue's policies. */
     private void checkQueue(ImportEntry entry) {
-        QueueDefinition queue = Objects.requireNonNull(image.queues(entry.vhost()).get(entry.name()));
+        QueueDefinition queue =
+                Objects.requireNonNull(image.queues(entry.vhost()).get(entry.name()));
         Map<String, Object> policy = matchers.forQueue(image, queue).definition();
         DelayedRetry.warnings(queue.arguments(), policy).forEach(entry::addDifference);
         Deduplication.warnings(queue.arguments(), policy).forEach(entry::addDifference);
@@ -174,7 +177,10 @@ final class ImportNotes {
             return;
         }
         IneffectiveSettings.checkKeys(policy.definition().keySet()).forEach(entry::addDifference);
-        if (file.isFromRabbitMq4() && file.isMigrating(entry) && policy.applyTo().coversClassicQueues() && SourcePolicies.isForClassicSince4(policy)) {
+        if (file.isFromRabbitMq4()
+                && file.isMigrating(entry)
+                && policy.applyTo().coversClassicQueues()
+                && SourcePolicies.isForClassicSince4(policy)) {
             entry.addDifference("it applies to classic queues in RabbitMQ 4, but not here, because of"
                     + " queue-leader-locator. Use queue-master-locator for them");
         }

@@ -41,8 +41,10 @@ final class KeptPolicies {
             Collection<PolicyDefinition> policies = policies(kind).values();
             Predicate<PolicyDefinition> stays =
                     policy -> !prunedKinds.contains(kind) || file.has(kind, vhost, policy.name());
-            Set<String> patterns =
-                    policies.stream().filter(stays).map(PolicyDefinition::pattern).collect(Collectors.toSet());
+            Set<String> patterns = policies.stream()
+                    .filter(stays)
+                    .map(PolicyDefinition::pattern)
+                    .collect(Collectors.toSet());
             for (PolicyDefinition policy : policies) {
                 Key key = new Key(kind, policy.name());
                 if (stays.test(policy)) {
@@ -62,7 +64,8 @@ final class KeptPolicies {
     }
 
     private void findUsers(FileIndex file) {
-        PolicyMatcher matcher = new PolicyMatcher(image.policies(vhost).values(), image.operatorPolicies(vhost).values());
+        PolicyMatcher matcher = new PolicyMatcher(
+                image.policies(vhost).values(), image.operatorPolicies(vhost).values());
         image.queues(vhost).forEach((name, queue) -> {
             if (file.mentions(vhost, RoutingGraph.queue(name))) {
                 exclude(matcher, name, policy -> queue.type().accepts(policy));
@@ -89,8 +92,8 @@ final class KeptPolicies {
 
     private void addUser(Destination object, EffectivePolicy policy) {
         for (String name : Set.copyOf(policy.sources().values())) {
-            List<Destination> users =
-                    candidates.get(new Key(name.equals(policy.operatorPolicy()) ? "operator_policies" : "policies", name));
+            List<Destination> users = candidates.get(
+                    new Key(name.equals(policy.operatorPolicy()) ? "operator_policies" : "policies", name));
             if (users != null) {
                 users.add(object);
             }
@@ -123,6 +126,7 @@ final class KeptPolicies {
         List<Destination> users = candidates.get(new Key(kind, name));
         return users == null
                 ? null
-                : "it applies to %s '%s', which stays".formatted(FileIndex.typeOf(users.get(0)), users.get(0).name());
+                : "it applies to %s '%s', which stays"
+                        .formatted(FileIndex.typeOf(users.get(0)), users.get(0).name());
     }
 }

@@ -136,8 +136,10 @@ final class KeptRoutes {
         }
         Map<String, List<Hop>> byKey = directHops.computeIfAbsent(
                 visit.object(), exchange -> graph.outgoing(exchange).stream().collect(Collectors.groupingBy(Hop::key)));
-        Stream<Hop> alternate = byKey.getOrDefault("", List.of()).stream().filter(hop -> hop.reason() == Reason.ALTERNATE);
-        return Stream.concat(byKey.getOrDefault(visit.routingKey(), List.of()).stream(), alternate).toList();
+        Stream<Hop> alternate =
+                byKey.getOrDefault("", List.of()).stream().filter(hop -> hop.reason() == Reason.ALTERNATE);
+        return Stream.concat(byKey.getOrDefault(visit.routingKey(), List.of()).stream(), alternate)
+                .toList();
     }
 
     /** Keeps a queue with all its own routes, and an exchange with its alternate exchange. */
@@ -162,7 +164,8 @@ final class KeptRoutes {
             bindings.putIfAbsent(hop, reason);
             return true;
         }
-        return file.has(new BindingDefinition(new ExchangeName(vhost, hop.from().name()), hop.to(), hop.key(), hop.arguments()));
+        return file.has(new BindingDefinition(
+                new ExchangeName(vhost, hop.from().name()), hop.to(), hop.key(), hop.arguments()));
     }
 
     private boolean isKept(Destination object) {

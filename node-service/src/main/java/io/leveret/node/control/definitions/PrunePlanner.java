@@ -143,7 +143,9 @@ final class PrunePlanner {
         KeptRoutes routes;
         do {
             routes = new KeptRoutes(index, imported, vhost, policies.matcher());
-            unlisted.stream().filter(queue -> surplus.isEmpty() || used.containsKey(queue)).forEach(routes::addQueue);
+            unlisted.stream()
+                    .filter(queue -> surplus.isEmpty() || used.containsKey(queue))
+                    .forEach(routes::addQueue);
         } while (policies.releaseUnused(routes));
 
         planSettings(vhost, policies);
@@ -206,8 +208,9 @@ final class PrunePlanner {
 
     private @Nullable String reasonToKeep(BindingDefinition binding, KeptRoutes routes) {
         Destination destination = binding.destination();
-        QueueDefinition queue =
-                destination.kind() == Kind.QUEUE ? imported.queues(binding.vhost()).get(destination.name()) : null;
+        QueueDefinition queue = destination.kind() == Kind.QUEUE
+                ? imported.queues(binding.vhost()).get(destination.name())
+                : null;
         return queue != null && RuntimeObjects.includes(queue) ? "its queue is temporary" : routes.reasonFor(binding);
     }
 
@@ -270,7 +273,9 @@ final class PrunePlanner {
         if (DelayQueue.isNeededBy(exchange)) {
             return "it may have delayed messages";
         }
-        return exchange.isInternal() ? "it is internal" : routes.reasonFor(RoutingGraph.exchange(exchange.name().value()));
+        return exchange.isInternal()
+                ? "it is internal"
+                : routes.reasonFor(RoutingGraph.exchange(exchange.name().value()));
     }
 
     private @Nullable String protection(UserName user) {
@@ -292,7 +297,9 @@ final class PrunePlanner {
     /** Like {@link #add}, but also keeps the object if one that must stay would go with it. Returns whether it goes. */
     private boolean removeOrKeep(
             String description, DefinitionChange change, @Nullable String reasonToKeep, KeptRoutes routes) {
-        String reason = reasonToKeep != null ? reasonToKeep : checkCascade(change.applyTo(image).delta(), routes);
+        String reason = reasonToKeep != null
+                ? reasonToKeep
+                : checkCascade(change.applyTo(image).delta(), routes);
         add(description, change, reason);
         return reason == null;
     }

@@ -91,7 +91,8 @@ final class SettingsImportPlanner {
         current.definition()
                 .forEach((key, old) -> keys.computeIfPresent(
                         key,
-                        (name, value) -> PolicyValues.areEquivalent(Map.of(key, old), Map.of(key, value)) ? old : value));
+                        (name, value) ->
+                                PolicyValues.areEquivalent(Map.of(key, old), Map.of(key, value)) ? old : value));
         return new PolicyDefinition(
                 policy.vhost(), policy.name(), policy.pattern(), policy.applyTo(), policy.priority(), keys);
     }
@@ -108,8 +109,8 @@ final class SettingsImportPlanner {
             requireFeature(Feature.LOCAL_SHOVELS, "a shovel with settings of RabbitMQ 4");
         }
         if (component.equals(OPERATOR_POLICY)) {
-            PolicyDefinition policy =
-                    withStoredSpelling(RuntimeParameters.asPolicy(parameter), plan.image().operatorPolicies(vhost));
+            PolicyDefinition policy = withStoredSpelling(
+                    RuntimeParameters.asPolicy(parameter), plan.image().operatorPolicies(vhost));
             checkKeysSupported(policy);
             plan.add(entry, new DefinitionChange.PutOperatorPolicy(policy));
             return;

@@ -104,7 +104,8 @@ final class TopologyImportPlanner {
             if (existing == null) {
                 entry.skip("names with 'amq.' belong to the broker, which has no such exchange");
             } else if (contradicts(entry.json(), existing)) {
-                entry.addNote("the broker's own exchanges cannot be changed, so its properties and arguments are ignored");
+                entry.addNote(
+                        "the broker's own exchanges cannot be changed, so its properties and arguments are ignored");
             }
             return;
         }

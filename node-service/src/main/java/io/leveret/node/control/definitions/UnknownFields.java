@@ -98,7 +98,8 @@ final class UnknownFields {
                 .filter(name -> isUnknown(name, known))
                 .toList();
         List<String> ignored = unknown.stream()
-                .filter(name -> !known.contains(APPLY_TO) || object.has(APPLY_TO) || !FieldNames.resembles(name, APPLY_TO))
+                .filter(name ->
+                        !known.contains(APPLY_TO) || object.has(APPLY_TO) || !FieldNames.resembles(name, APPLY_TO))
                 .toList();
         if (ignored.size() < unknown.size()) {
             // PolicyResource usually obeys this misspelling.
@@ -106,7 +107,9 @@ final class UnknownFields {
         }
         if (!ignored.isEmpty()) {
             String names = NameList.of(ignored.stream().map(prefix::concat).toList());
-            entry.addNote((ignored.size() == 1 ? "the unknown field %s is ignored. %s" : "the unknown fields %s are ignored. %s")
+            entry.addNote((ignored.size() == 1
+                            ? "the unknown field %s is ignored. %s"
+                            : "the unknown fields %s are ignored. %s")
                     .formatted(names, suggest(ignored.get(0), known)));
         }
     }

@@ -50,7 +50,9 @@ final class UnmanagedObjects {
             addClusterWide("global_parameters", image.globalParameters().keySet().stream());
             addClusterWide("vhosts", image.vhosts().keySet().stream().map(VhostName::value));
         }
-        image.vhosts().keySet().stream().filter(vhost -> named.contains(vhost.value())).forEach(this::addVhost);
+        image.vhosts().keySet().stream()
+                .filter(vhost -> named.contains(vhost.value()))
+                .forEach(this::addVhost);
         if (!missingSections.isEmpty()) {
             lines.add(String.join(", ", missingSections) + ", because the file has no such list");
         }
@@ -58,7 +60,8 @@ final class UnmanagedObjects {
     }
 
     private void addClusterWide(String section, Stream<String> existing) {
-        Set<String> listed = file.entries(section).stream().map(ImportEntry::name).collect(Collectors.toSet());
+        Set<String> listed =
+                file.entries(section).stream().map(ImportEntry::name).collect(Collectors.toSet());
         add(section, "", existing.filter(name -> !listed.contains(name)).toList(), "");
     }
 
@@ -79,9 +82,10 @@ final class UnmanagedObjects {
                 .filter(name -> file.hasSection("exchanges") && !index.has("exchanges", vhost, name));
         long temporary = queues.count() + exchanges.count();
         if (temporary > 0) {
-            lines.add(temporary == 1
-                    ? "1 temporary queue or exchange" + place + ", with its bindings"
-                    : temporary + " temporary queues or exchanges" + place + ", with their bindings");
+            lines.add(
+                    temporary == 1
+                            ? "1 temporary queue or exchange" + place + ", with its bindings"
+                            : temporary + " temporary queues or exchanges" + place + ", with their bindings");
         }
     }
 
@@ -98,7 +102,8 @@ final class UnmanagedObjects {
                         .map(FileIndex::nameOf);
             case "topic_permissions" ->
                 image.topicPermissions(vhost).stream()
-                        .filter(permission -> !index.has(kind, vhost, permission.user().value(), permission.exchange()))
+                        .filter(permission ->
+                                !index.has(kind, vhost, permission.user().value(), permission.exchange()))
                         .map(permission -> permission.user().value() + " at " + permission.exchange());
             default -> names(kind, vhost).filter(name -> !index.has(kind, vhost, name));
         };
@@ -108,7 +113,9 @@ final class UnmanagedObjects {
         return switch (kind) {
             case "policies" -> image.policies(vhost).keySet().stream();
             case "operator_policies" -> image.operatorPolicies(vhost).keySet().stream();
-            case "permissions" -> image.permissions(vhost).stream().map(permission -> permission.user().value());
+            case "permissions" ->
+                image.permissions(vhost).stream()
+                        .map(permission -> permission.user().value());
             case "queues" ->
                 image.queues(vhost).values().stream()
                         .filter(queue -> !RuntimeObjects.includes(queue))
@@ -131,7 +138,8 @@ final class UnmanagedObjects {
         if (file.hasSection(section) || (names.equals(List.of(VHOST_LIMITS)) && file.hasSection("vhosts"))) {
             String plural = kind.replace('_', ' ');
             String noun = names.size() == 1 ? plural.replaceFirst("ies$", "y").replaceFirst("s$", "") : plural;
-            lines.add("%d %s%s that the file lacks: %s%s".formatted(names.size(), noun, place, NameList.of(names), advice));
+            lines.add("%d %s%s that the file lacks: %s%s"
+                    .formatted(names.size(), noun, place, NameList.of(names), advice));
         } else {
             missingSections.add(section);
         }

@@ -74,13 +74,15 @@ final class UserImportPlanner {
             // A new salt for the same password would end the user's sessions.
             return isSamePassword(entry.optionalString(PASSWORD), user, existing) ? withStoredHash : user;
         }
-        if (entry.json().path(PASSWORD_HASH).isString() || entry.json().path(PASSWORD).isString()) {
+        if (entry.json().path(PASSWORD_HASH).isString()
+                || entry.json().path(PASSWORD).isString()) {
             entry.addNote("its password is removed, because the file has an empty one");
         } else if (file.isForPlan()) {
             entry.keep(OmittedField.PASSWORD);
             return withStoredHash;
         } else {
-            entry.addNote("its password is removed, because the file has none. To keep it, use apply instead of an import");
+            entry.addNote(
+                    "its password is removed, because the file has none. To keep it, use apply instead of an import");
         }
         return user;
     }
@@ -113,12 +115,14 @@ final class UserImportPlanner {
         } else if (file.isForPlan()) {
             surplus.forEach(limit -> plan.addUpdate(entry, new DefinitionChange.SetUserLimit(user, limit, null)));
         } else {
-            entry.addNote("it keeps " + String.join(" and ", surplus) + ", because an import lifts no limit. Use apply");
+            entry.addNote(
+                    "it keeps " + String.join(" and ", surplus) + ", because an import lifts no limit. Use apply");
         }
     }
 
     private void checkHash(ImportEntry entry, UserDefinition user) {
-        if (entry.json().hasNonNull(PASSWORD_HASH) && !entry.json().path(PASSWORD_HASH).isString()) {
+        if (entry.json().hasNonNull(PASSWORD_HASH)
+                && !entry.json().path(PASSWORD_HASH).isString()) {
             entry.addNote("password_hash is ignored, because it is not a string");
         }
         if (user.passwordHash().isEmpty()) {
@@ -129,7 +133,8 @@ final class UserImportPlanner {
                     + ". Correct hashing_algorithm, or set a new password");
         } else if (user.hashingAlgorithm().equals(PasswordHash.MD5)) {
             entry.addNote("MD5 is weak: give this user a new password");
-        } else if (entry.json().hasNonNull("hashing_algorithm") && !file.hashingAlgorithm(entry).equals(user.hashingAlgorithm())) {
+        } else if (entry.json().hasNonNull("hashing_algorithm")
+                && !file.hashingAlgorithm(entry).equals(user.hashingAlgorithm())) {
             entry.addNote("hashing_algorithm is ignored, because a password in clear is always hashed with SHA-256");
         }
     }

@@ -33,9 +33,20 @@ final class DefinitionsEditor {
 
     void edit(int count) {
         List<Runnable> edits = List.of(
-                this::putUser, this::putVhost, this::putAccess, this::putParameter, this::putPolicy, this::addQueue,
-                this::addExchange, this::addBinding, this::addBinding, this::addBinding, this::remove, this::remove,
-                this::remove, this::omitField);
+                this::putUser,
+                this::putVhost,
+                this::putAccess,
+                this::putParameter,
+                this::putPolicy,
+                this::addQueue,
+                this::addExchange,
+                this::addBinding,
+                this::addBinding,
+                this::addBinding,
+                this::remove,
+                this::remove,
+                this::remove,
+                this::omitField);
         for (int i = 0; i < count; i++) {
             edits.get(random.nextInt(edits.size())).run();
         }
@@ -55,13 +66,17 @@ final class DefinitionsEditor {
 
     private void put(String section, String template, Object... values) {
         JsonNode object = Json.MAPPER.readTree(template.formatted(values).replace('\'', '"'));
-        section(section).removeIf(other -> identity(other).equals(identity(object))).add(object);
+        section(section)
+                .removeIf(other -> identity(other).equals(identity(object)))
+                .add(object);
     }
 
     private void withAny(String section, Consumer<ObjectNode> action) {
         List<JsonNode> objects = section(section).values().stream()
                 .filter(object -> object.path("vhost").asString(VHOST).equals(VHOST))
-                .filter(object -> !List.of("guest", "/", "cluster_name").contains(object.path(object.has("user") ? "user" : "name").asString("")))
+                .filter(object -> !List.of("guest", "/", "cluster_name")
+                        .contains(object.path(object.has("user") ? "user" : "name")
+                                .asString("")))
                 .toList();
         if (!objects.isEmpty()) {
             action.accept((ObjectNode) objects.get(random.nextInt(objects.size())));
@@ -80,8 +95,16 @@ final class DefinitionsEditor {
 
     private void putVhost() {
         String fields = "'description':'%s','tags':[%s]%s"
-                .formatted(pick("", "text"), pick("", "'a'"), pick("", ",'default_queue_type':'classic'", ",'default_queue_type':'quorum'"));
-        put("vhosts", "{'name':'v',%s,'metadata':{%s%s}}", fields, fields, pick("", "", ",'protected_from_deletion':true"));
+                .formatted(
+                        pick("", "text"),
+                        pick("", "'a'"),
+                        pick("", ",'default_queue_type':'classic'", ",'default_queue_type':'quorum'"));
+        put(
+                "vhosts",
+                "{'name':'v',%s,'metadata':{%s%s}}",
+                fields,
+                fields,
+                pick("", "", ",'protected_from_deletion':true"));
     }
 
     private void putAccess() {
@@ -99,28 +122,65 @@ final class DefinitionsEditor {
     private void putParameter() {
         String template = "{'vhost':'v','component':'%s','name':'%s','value':%s%s}";
         switch (random.nextInt(4)) {
-            case 0 -> put("global_parameters", "{'name':'%s','value':%s}", name("g"), pick("1", "'a'", "{}", "{'a':{}}", "[1]"));
-            case 1 -> put("parameters", template, "vhost-limits", "limits", pick("{'max-queues':99}", "{'max-connections':9}"), "");
-            case 2 -> put("parameters", template, "operator_policy", name("o"), "{" + policyFields(pick("'max-length':7", "'message-ttl':3600000")) + "}", "");
-            default -> put("parameters", template, "federation-upstream-set", name("s"), "[]", pick("", ",'author':'guest'"));
+            case 0 ->
+                put(
+                        "global_parameters",
+                        "{'name':'%s','value':%s}",
+                        name("g"),
+                        pick("1", "'a'", "{}", "{'a':{}}", "[1]"));
+            case 1 ->
+                put(
+                        "parameters",
+                        template,
+                        "vhost-limits",
+                        "limits",
+                        pick("{'max-queues':99}", "{'max-connections':9}"),
+                        "");
+            case 2 ->
+                put(
+                        "parameters",
+                        template,
+                        "operator_policy",
+                        name("o"),
+                        "{" + policyFields(pick("'max-length':7", "'message-ttl':3600000")) + "}",
+                        "");
+            default ->
+                put("parameters", template, "federation-upstream-set", name("s"), "[]", pick("", ",'author':'guest'"));
         }
     }
 
     private String policyFields(String keys) {
         return "'pattern':'%s','apply-to':'%s','priority':%d,'definition':{%s}"
-                .formatted(pick("", "^q", name("q"), name("x")), keys.contains("alternate") ? "exchanges" : "queues", random.nextInt(3), keys);
+                .formatted(
+                        pick("", "^q", name("q"), name("x")),
+                        keys.contains("alternate") ? "exchanges" : "queues",
+                        random.nextInt(3),
+                        keys);
     }
 
     private void putPolicy() {
-        String keys = pick("'max-length':5", "'dead-letter-exchange':'" + name("x") + "'", "'alternate-exchange':'" + name("x") + "'");
+        String keys = pick(
+                "'max-length':5",
+                "'dead-letter-exchange':'" + name("x") + "'",
+                "'alternate-exchange':'" + name("x") + "'");
         put("policies", "{'vhost':'v','name':'%s',%s}", name("p"), policyFields(keys + pick("", ",'inherit':true")));
     }
 
     /** The properties of a queue or exchange follow from its name, because a plan refuses to change them. */
     private void addQueue() {
         int number = random.nextInt(5);
-        List<String> arguments = List.of("", ",'x-max-length':9", ",'x-dead-letter-exchange':'x1'", "", ",'x-dead-letter-exchange':'','x-dead-letter-routing-key':'q0'");
-        put("queues", "{'vhost':'v','name':'q%d','durable':%b,'auto_delete':false,'arguments':{'x-queue-type':'classic'%s}}", number, number != 3, arguments.get(number));
+        List<String> arguments = List.of(
+                "",
+                ",'x-max-length':9",
+                ",'x-dead-letter-exchange':'x1'",
+                "",
+                ",'x-dead-letter-exchange':'','x-dead-letter-routing-key':'q0'");
+        put(
+                "queues",
+                "{'vhost':'v','name':'q%d','durable':%b,'auto_delete':false,'arguments':{'x-queue-type':'classic'%s}}",
+                number,
+                number != 3,
+                arguments.get(number));
     }
 
     private void addExchange() {
@@ -137,20 +197,40 @@ final class DefinitionsEditor {
 
     private void addBinding() {
         String type = pick("queue", "queue", "exchange");
-        withAny("exchanges", source -> withAny(type + "s", destination -> put(
-                "bindings",
-                "{'vhost':'v','source':%s,'destination':%s,'destination_type':'%s','routing_key':'%s','arguments':{}}",
-                source.path("name"), destination.path("name"), type, pick("", "k"))));
+        withAny(
+                "exchanges",
+                source -> withAny(
+                        type + "s",
+                        destination -> put(
+                                "bindings",
+                                "{'vhost':'v','source':%s,'destination':%s,'destination_type':'%s','routing_key':'%s','arguments':{}}",
+                                source.path("name"),
+                                destination.path("name"),
+                                type,
+                                pick("", "k"))));
     }
 
     /** Removes an object with everything that refers to it. */
     private void remove() {
-        String section = pick("users", "permissions", "topic_permissions", "global_parameters", "parameters", "policies", "queues", "queues", "exchanges", "exchanges", "bindings");
+        String section = pick(
+                "users",
+                "permissions",
+                "topic_permissions",
+                "global_parameters",
+                "parameters",
+                "policies",
+                "queues",
+                "queues",
+                "exchanges",
+                "exchanges",
+                "bindings");
         withAny(section, object -> {
             section(section).removeIf(object::equals);
             JsonNode name = object.get("name");
             for (String dependent : List.of("bindings", "permissions", "topic_permissions")) {
-                section(dependent).removeIf(other -> Stream.of("source", "destination", "user").anyMatch(field -> Objects.equals(name, other.path(field))));
+                section(dependent)
+                        .removeIf(other -> Stream.of("source", "destination", "user")
+                                .anyMatch(field -> Objects.equals(name, other.path(field))));
             }
         });
     }

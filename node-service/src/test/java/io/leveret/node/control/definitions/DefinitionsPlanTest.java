@@ -6,23 +6,14 @@ import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
 import io.leveret.model.VhostName;
 import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.model.view.DefinitionsPlan.PlannedChange;
 import io.leveret.model.view.ImportReport;
-import io.leveret.node.broker.definitions.Feature;
-import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.Json;
-import io.leveret.node.server.ControlFixture;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -130,7 +121,8 @@ class DefinitionsPlanTest extends PlanTestBase {
                             "queue 'full' in vhost 'v': it has messages",
                             "queue 'unacked' in vhost 'v': it has messages",
                             "exchange 'internal' in vhost 'v': it is internal",
-                            "exchange 'replies' in vhost 'v': it is on a route to the temporary queue '" + temporary + "'");
+                            "exchange 'replies' in vhost 'v': it is on a route to the temporary queue '" + temporary
+                                    + "'");
         }
     }
 

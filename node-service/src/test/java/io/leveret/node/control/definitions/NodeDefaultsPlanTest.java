@@ -18,7 +18,8 @@ class NodeDefaultsPlanTest {
     void secondPlanIsEmpty(@TempDir Path directory) throws Exception {
         Map<String, String> settings = Map.of(
                 "LEVERET_DEFAULT_QUEUE_TYPE", "quorum",
-                "LEVERET_VHOST_DEFAULTS", "default_policies.operator.short.max_length=5\ndefault_limits.vhosts.all.max_queues=3");
+                "LEVERET_VHOST_DEFAULTS",
+                        "default_policies.operator.short.max_length=5\ndefault_limits.vhosts.all.max_queues=3");
         String file = "{\"vhosts\":[{\"name\":\"v\",\"metadata\":{}}],\"parameters\":[]}";
         String query = "?prune=parameters,operator_policies";
         try (ControlFixture node = new ControlFixture(directory, settings)) {
@@ -26,7 +27,8 @@ class NodeDefaultsPlanTest {
                     .forEach(feature -> node.define(FeatureFlags.changeToEnable(feature.flag())));
             expect(200, "max-queues", node.ask("POST", "/definitions-plan", file));
             String id = Json.MAPPER
-                    .readTree(node.ask("POST", "/definitions-plan" + query, file).body())
+                    .readTree(
+                            node.ask("POST", "/definitions-plan" + query, file).body())
                     .path("id")
                     .asString();
 

@@ -32,7 +32,8 @@ class PlanFieldsTest extends PlanTestBase {
     }
 
     private static int logIn() {
-        return post("/authenticate", "{'username':'u','password':'secret','peer_host':'127.0.0.1'}").status();
+        return post("/authenticate", "{'username':'u','password':'secret','peer_host':'127.0.0.1'}")
+                .status();
     }
 
     @Test
@@ -49,7 +50,8 @@ class PlanFieldsTest extends PlanTestBase {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", ",'password':null", ",'pasword':'x'", ",'hashing_algorithm':'rabbit_password_hashing_md5'"})
+    @ValueSource(
+            strings = {"", ",'password':null", ",'pasword':'x'", ",'hashing_algorithm':'rabbit_password_hashing_md5'"})
     void keepsPasswordThatTheFileOmits(String fields) {
         converge("", user("'password':'secret'"));
 
@@ -75,7 +77,10 @@ class PlanFieldsTest extends PlanTestBase {
     void importRemovesOmittedPasswordLikeRabbitMqAndSaysSo() {
         converge("", user("'password':'secret'"));
 
-        assertThat(dryRun("", user("'tags':[]")).remarks()).singleElement().asString().contains("its password is removed");
+        assertThat(dryRun("", user("'tags':[]")).remarks())
+                .singleElement()
+                .asString()
+                .contains("its password is removed");
         expect(204, post("/definitions", user("'tags':[]")));
         assertThat(logIn()).isEqualTo(401);
     }
@@ -93,7 +98,10 @@ class PlanFieldsTest extends PlanTestBase {
 
     @Test
     void namesSettingsOfVhostThatTheFileOmits() {
-        converge("", vhost("'description':'d','default_queue_type':'quorum','protected_from_deletion':true,'limits':{'max-queues':9}"));
+        converge(
+                "",
+                vhost(
+                        "'description':'d','default_queue_type':'quorum','protected_from_deletion':true,'limits':{'max-queues':9}"));
 
         DefinitionsPlan plan = plan("", vhost("'limits':{}"));
 
@@ -122,7 +130,8 @@ class PlanFieldsTest extends PlanTestBase {
     void textValueIsNoChange() {
         load(policy("p", "'inherit':true,'max-length':1"));
 
-        assertThat(plan("/v", policy("p", "'inherit':'true','max-length':1")).changes()).isEmpty();
+        assertThat(plan("/v", policy("p", "'inherit':'true','max-length':1")).changes())
+                .isEmpty();
         assertThat(changedFields(converge("/v", policy("p", "'inherit':'true','max-length':2"))))
                 .containsExactly("~ definition.max-length: 1 -> 2");
     }
@@ -176,7 +185,8 @@ class PlanFieldsTest extends PlanTestBase {
                  'rabbitmq_definition_format':'single_virtual_host','original_vhost_name':'v','explanation':'e','limits':{},
                  'description':'','metadata':{'description':'','tags':[],'default_queue_type':'classic'},
                  '$schema':'s','queues':[{'name':'q','type':'classic','_comment':'c'}]}""").notes()).isEmpty();
-        for (String name : "01-mirrored-3.8 02-classic-queues-3.13 04-default-queue-type 12-parameters 13-openstack".split(" ", -1)) {
+        for (String name : "01-mirrored-3.8 02-classic-queues-3.13 04-default-queue-type 12-parameters 13-openstack"
+                .split(" ", -1)) {
             String text = Files.readString(Path.of("src/test/resources/definitions", name + ".json"));
             var reply = node.ask("POST", "/definitions?dry-run=true", text);
             expect(200, reply);
@@ -192,11 +202,15 @@ class PlanFieldsTest extends PlanTestBase {
         load(policy("old", "'ha-mode':'all'"));
         String export = node.get("/definitions/v").body();
 
-        assertThat(plan("/v?prune=policies", export.replace("old", "new")).notes()).isEmpty();
+        assertThat(plan("/v?prune=policies", export.replace("old", "new")).notes())
+                .isEmpty();
         for (String target : new String[] {"/v", "/v?prune=policies"}) {
-            assertThat(plan(target, "{'policies':[],'queues':[{'name':'q'},{'name':'q2'}]}").notes()).isEmpty();
+            assertThat(plan(target, "{'policies':[],'queues':[{'name':'q'},{'name':'q2'}]}")
+                            .notes())
+                    .isEmpty();
         }
-        assertThat(dryRun("/v", "{'policies':[],'queues':[{'name':'q'}]}").remarks()).isEmpty();
+        assertThat(dryRun("/v", "{'policies':[],'queues':[{'name':'q'}]}").remarks())
+                .isEmpty();
     }
 
     @Test

@@ -99,7 +99,8 @@ class PlanPropertyTest extends PlanTestBase {
     }
 
     private static ObjectNode export() {
-        return (ObjectNode) Json.MAPPER.readTree(node.get("/definitions?stable=true").body());
+        return (ObjectNode)
+                Json.MAPPER.readTree(node.get("/definitions?stable=true").body());
     }
 
     /** Returns the objects of a file, with the metadata of a vhost among its other fields. */
@@ -117,9 +118,11 @@ class PlanPropertyTest extends PlanTestBase {
 
     private static String nameOf(JsonNode object) {
         if (object.has("source")) {
-            return object.path("source").asString() + " -> " + object.path("destination").asString();
+            return object.path("source").asString() + " -> "
+                    + object.path("destination").asString();
         } else if (object.has("exchange")) {
-            return object.path("user").asString() + " at " + object.path("exchange").asString();
+            return object.path("user").asString() + " at "
+                    + object.path("exchange").asString();
         }
         return object.path(object.has("user") ? "user" : "name").asString();
     }
@@ -135,21 +138,25 @@ class PlanPropertyTest extends PlanTestBase {
                         : key.section().replace('_', ' ').replaceFirst("(ie)?s$", "");
                 assertThat(Stream.concat(plan.kept().stream(), plan.unmanaged().stream()))
                         .as("%s, which the file lacks", object)
-                        .anyMatch(line -> line.matches("([0-9]+ )?" + noun + ".*") && (line.contains(name) || line.contains(" more.")));
+                        .anyMatch(line -> line.matches("([0-9]+ )?" + noun + ".*")
+                                && (line.contains(name) || line.contains(" more.")));
                 return;
             }
-            wanted.forEachEntry((field, value) -> assertThat(object.path(field)).as("%s of %s", field, wanted).isEqualTo(value));
+            wanted.forEachEntry((field, value) ->
+                    assertThat(object.path(field)).as("%s of %s", field, wanted).isEqualTo(value));
             object.forEachEntry((field, value) -> {
                 if (!wanted.has(field) && !DEFAULTS.contains(value.toString())) {
                     assertThat(plan.unmanaged())
                             .as("%s of %s, which the file omits", field, object)
-                            .anyMatch(line -> line.startsWith(SUBJECTS.getOrDefault(field, field)) && line.contains(name));
+                            .anyMatch(line ->
+                                    line.startsWith(SUBJECTS.getOrDefault(field, field)) && line.contains(name));
                 }
             });
         });
     }
 
-    private static void checkChangesAreListed(Map<Key, JsonNode> before, Map<Key, JsonNode> after, DefinitionsPlan plan) {
+    private static void checkChangesAreListed(
+            Map<Key, JsonNode> before, Map<Key, JsonNode> after, DefinitionsPlan plan) {
         Set<Key> keys = new HashSet<>(before.keySet());
         keys.addAll(after.keySet());
         List<String> changes = new ArrayList<>();
@@ -167,7 +174,8 @@ class PlanPropertyTest extends PlanTestBase {
         assertThat(plan.changes()).map(PlannedChange::fields).noneMatch(List::isEmpty);
     }
 
-    private static void checkRoutesAreKept(Map<Key, JsonNode> before, Map<Key, JsonNode> file, Map<Key, JsonNode> after) {
+    private static void checkRoutesAreKept(
+            Map<Key, JsonNode> before, Map<Key, JsonNode> file, Map<Key, JsonNode> after) {
         Set<JsonNode> keptQueues = after.entrySet().stream()
                 .filter(entry -> entry.getKey().section().equals("queues") && !file.containsKey(entry.getKey()))
                 .map(entry -> entry.getValue().path("name"))

@@ -112,7 +112,10 @@ class PruneRoutesTest extends PlanTestBase {
     void keepsBindingsOfQueueThatIsNotPruned() throws Exception {
         queue("q", "amq.fanout", Map.of());
 
-        assertThat(converge("/v?prune=bindings", NOTHING).kept()).singleElement().asString().contains("amq.fanout -> q");
+        assertThat(converge("/v?prune=bindings", NOTHING).kept())
+                .singleElement()
+                .asString()
+                .contains("amq.fanout -> q");
         assertThat(names(converge("/v?prune=bindings", "{'bindings':[]}"))).containsExactly("amq.fanout -> q");
     }
 
