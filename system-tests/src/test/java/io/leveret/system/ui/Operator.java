@@ -83,6 +83,11 @@ final class Operator implements AutoCloseable {
         browser.get(admin + path);
     }
 
+    /** Keeps the scripts of all further pages from running. {@link #runScript} still works. */
+    void disablesScripts() {
+        browser.executeCdpCommand("Emulation.setScriptExecutionDisabled", Map.of("value", true));
+    }
+
     void reloads() {
         browser.navigate().refresh();
     }
