@@ -7,6 +7,7 @@ import io.leveret.model.control.SettingsChange;
 import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyKey;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +16,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param form the form to save, which has a priority
  * @param isPriorityChosen whether the user has left the priority open
- * @param isNew whether no policy has this name yet
+ * @param existing the names of the policies in the vhost
  * @param preview null if it has failed, so that the effects are unknown
  */
 record PolicyDraft(
-        PolicyForm form, boolean isPriorityChosen, boolean isNew, @Nullable PolicyPreview preview, EffectList effects) {
+        PolicyForm form, boolean isPriorityChosen, Set<String> existing, @Nullable PolicyPreview preview, EffectList effects) {
+
+    boolean isNew() {
+        return !existing.contains(form.name());
+    }
 
     ReplicaMoves moves() {
         return ReplicaMoves.of(preview);
@@ -32,7 +37,7 @@ record PolicyDraft(
 
     /** Returns the effects on queues that have settings of their own, which a new inheriting policy overrides. */
     List<SettingsChange> sideEffects() {
-        if (!isNew || !PolicyInheritance.inherits(form.toPolicy().definition())) {
+        if (!isNew() || !PolicyInheritance.inherits(form.toPolicy().definition())) {
             return List.of();
         }
         return effects.effects().stream()
@@ -44,9 +49,9 @@ record PolicyDraft(
     }
 
     /** Returns the keys whose value came from another policy. To replace the mirroring is what its tasks are for. */
-    static Stream<PolicyKey> overriddenKeys(SettingsChange effect) {
+    Stream<PolicyKey> overriddenKeys(SettingsChange effect) {
         return effect.keys().stream()
-                .filter(change -> change.oldPolicy() != null)
+                .filter(change -> change.oldPolicy() != null && existing.contains(change.oldPolicy()))
                 .flatMap(change -> Stream.ofNullable(PolicyKey.of(change.key())))
                 .filter(key -> !key.isMirroring());
     }

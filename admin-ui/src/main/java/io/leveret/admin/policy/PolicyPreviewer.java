@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Asks a node what saving a policy form would do. Thread-safe.
@@ -28,7 +29,7 @@ record PolicyPreviewer(BrokerQueries queries, PolicyOperations operations, boole
         List<PolicyView> policies = queries.get(operations.list.at()).stream()
                 .filter(policy -> policy.vhost().equals(typed.vhost()))
                 .toList();
-        boolean isNew = policies.stream().noneMatch(policy -> policy.name().equals(typed.name()));
+        Set<String> names = policies.stream().map(PolicyView::name).collect(Collectors.toSet());
         boolean isOpen = typed.priority().isEmpty();
         PolicyForm form =
                 isOpen ? typed.withPriority(String.valueOf(PriorityChooser.choose(typed.toPolicy(), policies))) : typed;
@@ -40,12 +41,12 @@ record PolicyPreviewer(BrokerQueries queries, PolicyOperations operations, boole
         }
         try {
             PolicyPreview preview = queries.get(operations.preview.at().withBody(body));
-            return new PolicyDraft(form, isOpen, isNew, preview, LegacyEffects.complete(preview, false));
+            return new PolicyDraft(form, isOpen, names, preview, LegacyEffects.complete(preview, false));
         } catch (BrokerRefusedException e) {
             if (e.status() == 400) {
                 throw e;
             }
-            return new PolicyDraft(form, isOpen, isNew, null, EffectList.unknown(e));
+            return new PolicyDraft(form, isOpen, names, null, EffectList.unknown(e));
         }
     }
 

@@ -44,7 +44,7 @@ public record PolicyRemedy(String action, String label, String explanation) {
                     "Sets inherit and a priority that is high enough, so that it adds to the other policies."));
         }
         List<SettingsChange> sideEffects = draft.sideEffects();
-        if (sideEffects.stream().flatMap(PolicyDraft::overriddenKeys).anyMatch(PolicyKey.DEAD_LETTER_EXCHANGE::equals)) {
+        if (sideEffects.stream().flatMap(draft::overriddenKeys).anyMatch(PolicyKey.DEAD_LETTER_EXCHANGE::equals)) {
             remedies.add(new PolicyRemedy(
                     KEEP_EXCHANGE,
                     "Keep their dead-letter exchange",
@@ -56,7 +56,7 @@ public record PolicyRemedy(String action, String label, String explanation) {
             remedies.add(new PolicyRemedy(
                     EXCLUDE,
                     "Leave these queues out",
-                    "Changes the pattern to spare " + describeQueues(sideEffects) + "."));
+                    "Changes the pattern to spare the queues with settings of their own: " + describeQueues(sideEffects) + "."));
         }
         if (sideEffects.stream().anyMatch(effect -> effect.has(Behaviour.REFUSES_PUBLISHES))) {
             remedies.add(new PolicyRemedy(
@@ -74,6 +74,6 @@ public record PolicyRemedy(String action, String label, String explanation) {
                 .sorted()
                 .toList();
         return names.stream().limit(MAX_NAMED_QUEUES).collect(Collectors.joining(", "))
-                + (names.size() > MAX_NAMED_QUEUES ? " and the others with settings of their own" : "");
+                + (names.size() > MAX_NAMED_QUEUES ? " and more" : "");
     }
 }
