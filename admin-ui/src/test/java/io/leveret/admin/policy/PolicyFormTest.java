@@ -191,7 +191,7 @@ class PolicyFormTest {
     void safeMirroringIsThePolicyOfTheChecklist() throws Exception {
         PolicyForm form = PolicyPreset.MIRROR_SAFE.applyTo(form(), false);
 
-        assertThat(Files.readString(Path.of("../docs/operating/production-checklist.md")))
+        assertThat(Files.readString(Path.of("..", "docs/operating/production-checklist.md")))
                 .contains(Json.serialize(form.without(List.of(PolicyKey.INHERIT)).body().get("definition")));
         assertThat(PolicyPreset.MIRROR_COUNT.applyTo(form, false).has(PolicyKey.HA_MIN_IN_SYNC)).isFalse();
     }

@@ -104,7 +104,7 @@ class PolicyTasksIT {
         if (task == Task.LIMIT) {
             operator.enters("Value 1", "6");
         }
-        operator.clicks("Preview");
+        operator.clicks(".editor .acts", "Preview");
         operator.reads("#policy-preview", "queues match, it would apply to all");
         takePictures(task, "preview");
         operator.clicks("Add policy");
