@@ -10,6 +10,8 @@ import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.model.view.ImportProgress;
 import io.leveret.model.view.ImportReport;
 import io.leveret.model.view.ImportedObject;
+import java.io.IOException;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,10 +34,14 @@ class ImportPageTest extends AdminTest {
     }
 
     private String outcome() {
+        return outcome(PAGE);
+    }
+
+    private String outcome(String path) {
         return Awaitility.await()
                 .atMost(Duration.ofMinutes(1))
                 .until(
-                        () -> browser.get(PAGE),
+                        () -> browser.get(path),
                         page -> page.headers().firstValue("Refresh").isEmpty())
                 .body();
     }
@@ -103,5 +109,109 @@ class ImportPageTest extends AdminTest {
         assertThat(outcome()).contains("1 removed").doesNotContain("Apply this plan");
         browser.post(PAGE + "/apply", "plan=1d");
         assertThat(outcome()).contains("no longer available");
+    }
+
+    @Test
+    void aFailureSurvivesRefreshesUntilItIsClosed() throws Exception {
+        String upload = plan("1d");
+        NODE.on("POST /definitions-apply?plan=1d", request -> FakeNode.refused(409, "conflict", "Plan again"));
+        browser.post(PAGE + "/apply", "plan=1d");
+        outcome();
+        browser.refresh(PAGE);
+        browser.refresh(url(upload));
+        assertThat(outcome()).contains("could not be applied", "Plan again").doesNotContain("Apply this plan");
+
+        assertThat(step(upload, "do=plan")).contains("Apply this plan");
+        assertThat(step(upload, "do=close")).contains("no longer available").doesNotContain("Apply this plan");
+    }
+
+    @Test
+    void twoTabsKeepTheirOwnPlansAndADoubleClickAppliesOnce() throws Exception {
+        String first = plan("1d");
+        String second = plan("2d");
+        NODE.on("POST /definitions-apply?plan=1d", request -> FakeNode.json(200, planOf("1d", true)));
+
+        browser.post(PAGE + "/apply", "plan=1d&upload=" + first);
+        browser.post(PAGE + "/apply", "plan=1d&upload=" + first);
+
+        assertThat(outcome(url(first))).contains("Applied: 1 created").doesNotContain("Nothing was changed");
+        assertThat(outcome(url(second))).contains("value=\"2d\"", "Apply this plan");
+        assertThat(NODE.changes()).filteredOn(change -> change.target().contains("apply")).hasSize(1);
+    }
+
+    @Test
+    void anotherAdministratorNeitherSeesNorAppliesAnUpload() throws Exception {
+        String upload = plan("1d");
+        browser = PageClient.loggedIn(port, "guest", "ldap:guest"); // a namesake from another backend
+
+        browser.post(PAGE + "/apply", "plan=1d&upload=" + upload);
+
+        assertThat(outcome() + outcome(url(upload))).contains("no longer available").doesNotContain("a.json");
+        assertThat(NODE.changes()).noneMatch(change -> change.target().contains("apply"));
+    }
+
+    @Test
+    void aLostResponseIsNotCalledAFailure() throws Exception {
+        plan("1d");
+        NODE.on("POST /definitions-apply?plan=1d", request -> {
+            throw new IOException("the node dies");
+        });
+        browser.post(PAGE + "/apply", "plan=1d");
+        assertThat(outcome()).contains("not known whether the change was made").doesNotContain("could not be applied");
+    }
+
+    @Test
+    void importsAFileThatCannotBePlannedOnlyWithTheEffectsOfItsPreview() throws Exception {
+        NODE.on("POST /definitions-plan", request -> FakeNode.refused(400, "bad_request", "streams are unsupported"));
+        NODE.on("POST /definitions?report=true", request -> FakeNode.json(200, REPORT));
+        String upload = idOf(browser.upload(PAGE + "/plan", "{}"));
+        assertThat(outcome()).contains("streams are unsupported", "Import instead");
+        assertThat(step(upload, "do=import")).contains("Nothing was changed.");
+
+        dryRunAffects(1);
+        String agreed = agreed(step(upload, "do=dry-run"));
+        dryRunAffects(2);
+        assertThat(step(upload, "do=import&agreed=" + agreed)).contains("effects have changed");
+        assertThat(NODE.changes()).noneMatch(change -> change.target().contains("report"));
+
+        assertThat(step(upload, "do=import&agreed=" + agreed(step(upload, "do=dry-run"))))
+                .contains("Imported a.json: 1 created");
+    }
+
+    private static void dryRunAffects(int count) {
+        ImportReport report = ImportReport.of(false, REPORT.objects())
+                .withEffects(List.of(
+                        new SettingsChange("/", "queue", "lost", count, List.of("q"), List.of(), true, "Mirrors end")));
+        NODE.on("POST /definitions?dry-run=true", request -> FakeNode.json(200, report));
+    }
+
+    private static String agreed(String page) {
+        return page.replaceFirst("(?s).*name=\"agreed\" value=\"([^\"]+)\".*", "$1");
+    }
+
+    private static DefinitionsPlan planOf(String id, boolean isApplied) {
+        var change = new DefinitionsPlan.PlannedChange("create", "queue", "/", "q", List.of());
+        return new DefinitionsPlan(id, isApplied, List.of(change), List.of(), List.of(), List.of());
+    }
+
+    /** Uploads a file that gets this plan, and returns the id of the upload. */
+    private String plan(String id) throws Exception {
+        NODE.on("POST /definitions-plan", request -> FakeNode.json(200, planOf(id, false)));
+        String upload = idOf(browser.upload(PAGE + "/plan", "{}"));
+        assertThat(outcome(url(upload))).contains("Apply this plan");
+        return upload;
+    }
+
+    private String step(String upload, String fields) throws Exception {
+        browser.post(PAGE + "/step", "upload=" + upload + "&" + fields);
+        return outcome(url(upload));
+    }
+
+    private static String idOf(HttpResponse<String> redirect) {
+        return redirect.headers().firstValue("Location").orElseThrow().replaceFirst(".*upload=", "");
+    }
+
+    private static String url(String upload) {
+        return PAGE + "?upload=" + upload;
     }
 }
