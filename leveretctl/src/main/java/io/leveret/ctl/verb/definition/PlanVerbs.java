@@ -134,6 +134,7 @@ public final class PlanVerbs {
             change.fields().forEach(field -> call.print("    " + field.line()));
         }
         plan.kept().forEach(line -> call.print("keep " + line));
+        plan.unmanaged().forEach(line -> call.print("Not managed: " + line + "."));
         plan.notes().forEach(line -> call.print("Note: " + line));
         EffectFormatter.ANY_VHOST.lines(plan.effects()).forEach(call::print);
         call.print(plan.changes().isEmpty() ? "No changes." : "Plan " + plan.id() + ": " + plan.summary() + ".");

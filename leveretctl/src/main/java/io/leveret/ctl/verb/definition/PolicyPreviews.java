@@ -97,7 +97,8 @@ final class PolicyPreviews {
             lines.add("Add \"inherit\":true to the definition to keep " + String.join(", ", keys) + ".");
         }
         JsonNode priority = preview.path("winning_priority");
-        if (priority.isNumber() && preview.path("applied").asInt(0) < preview.path("matched").asInt(0)) {
+        boolean isOutranked = preview.path("matched").asInt(0) > 0 && preview.path("applied").asInt(0) == 0;
+        if (isOutranked && priority.isNumber()) {
             lines.add("With --priority " + priority.asInt() + ", the policy applies to all queues that it matches.");
         }
         return lines;

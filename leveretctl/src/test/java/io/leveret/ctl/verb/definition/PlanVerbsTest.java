@@ -57,6 +57,13 @@ class PlanVerbsTest extends CtlTest {
     }
 
     @Test
+    void namesWhatItDoesNotManageEvenWithoutChanges() {
+        answers.put("POST /definitions-plan", """
+                200 {"id":"1d","applied":false,"changes":[],"effects":[],"kept":[],"notes":[],"unmanaged":["1 user"]}""");
+        assertThat(run("plan", file)).isEqualTo(new Run(0, "Not managed: 1 user.\nNo changes.\n", ""));
+    }
+
+    @Test
     void appliesOnlyWithConsent() {
         respond("/definitions-plan?prune=policies", false, CHANGES);
         respond("/definitions-apply?plan=1d&prune=policies", true, CHANGES);

@@ -12,13 +12,13 @@ class PolicyVerbsTest extends CtlTest {
     private static final String EFFECTS = """
             {"vhost":"/","behaviour":"drops_oldest","severity":"message_loss","risky":true,"count":12,"names":["a","b"],
              "sentence":"12 queues will drop their oldest messages"},
-            {"vhost":"/","behaviour":"policy_partly_applied","severity":"ineffective","risky":false,"count":1,"names":["p"],
-             "sentence":"Policy 'p' applies to 2 of 3 queues"},
+            {"vhost":"/","behaviour":"policy_not_applied","severity":"ineffective","risky":false,"count":1,"names":["p"],
+             "sentence":"Policy 'p' applies to none of 3 queues"},
             {"vhost":"/","behaviour":"moves_leader","severity":"info","risky":false,"count":1,"names":["q"],
              "sentence":"The leader of 'q' moves"}""";
     private static final String WARNINGS = """
             Warning: Loses messages: 12 queues will drop their oldest messages. (a, b and 10 more)
-            Warning: Does not apply: Policy 'p' applies to 2 of 3 queues.
+            Warning: Does not apply: Policy 'p' applies to none of 3 queues.
             """;
 
     @BeforeEach
@@ -76,7 +76,7 @@ class PolicyVerbsTest extends CtlTest {
 
     @Test
     void aDryRunOnlyAsksForAPreview() {
-        String preview = "200 {\"matched\":3,\"applied\":2,\"mirrors_dropped\":1,\"winning_priority\":2,"
+        String preview = "200 {\"matched\":3,\"applied\":0,\"mirrors_dropped\":1,\"winning_priority\":2,"
                 + "\"changes\":[" + EFFECTS + "],"
                 + "\"queues\":[{\"name\":\"q\",\"before\":[\"a\",\"b\"],\"after\":[\"a\"]}]}";
         answers.put("POST /policies/preview", preview);
@@ -84,10 +84,10 @@ class PolicyVerbsTest extends CtlTest {
         String printed = """
                 Dry run: nothing was changed.
                 Queues that match: 3
-                Queues that the policy applies to: 2
+                Queues that the policy applies to: 0
                 Mirrors that would be dropped: 1
                 Loses messages: 12 queues will drop their oldest messages. (a, b and 10 more)
-                Does not apply: Policy 'p' applies to 2 of 3 queues.
+                Does not apply: Policy 'p' applies to none of 3 queues.
                 Information: The leader of 'q' moves.
                 With --priority 2, the policy applies to all queues that it matches.
                 q: [a, b] -> [a]
