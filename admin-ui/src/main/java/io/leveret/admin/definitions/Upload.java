@@ -103,9 +103,13 @@ public record Upload(
         return step == Step.DRY_RUN && result != null && result.errors().isEmpty();
     }
 
+    public boolean isForCluster() {
+        return source.vhost.isEmpty();
+    }
+
     /** Describes the target and what is pruned: "Virtual host shop · Prunes policies, bindings". */
     public String options() {
-        String target = source.vhost.isEmpty() ? "The whole cluster" : "Virtual host " + source.vhost;
+        String target = isForCluster() ? "The whole cluster" : "Virtual host " + source.vhost;
         boolean prunes = !source.prune.isEmpty() && (step == Step.PLAN || step == Step.APPLY);
         return target + " · "
                 + (prunes ? "Prunes " + source.prune.replace(",", ", ").replace('_', ' ') : "Removes no objects");
