@@ -6,6 +6,7 @@ import io.leveret.admin.definitions.Upload.Source;
 import io.leveret.admin.definitions.Upload.Step;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.security.SignedInUser;
+import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.model.api.DefinitionOperations;
@@ -13,6 +14,7 @@ import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.Tag;
 import io.leveret.model.view.DefinitionsPlan;
 import io.leveret.model.view.DefinitionsView;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.UUID;
@@ -54,6 +56,7 @@ class DefinitionsPages {
             @ModelAttribute("frame") PageFrame frame,
             Model model,
             SignedInUser user,
+            HttpServletRequest request,
             HttpServletResponse response) {
         Upload upload = uploads.findLatest(user.identity(), each -> id.isEmpty() || each.id().equals(id))
                 .orElse(null);
@@ -61,7 +64,8 @@ class DefinitionsPages {
         if (isRunning) {
             response.setIntHeader("Refresh", REFRESH_SECONDS);
         }
-        model.addAttribute("upload", upload);
+        // The background refresh updates only the frame, and a plan may have thousands of rows.
+        model.addAttribute("upload", FragmentInterceptor.isFromScript(request) && !isRunning ? null : upload);
         model.addAttribute("isMissing", upload == null && !id.isEmpty());
         model.addAttribute("awaited", isRunning);
         model.addAttribute("imports", DefinitionsUpload.importsInProgress(queries));

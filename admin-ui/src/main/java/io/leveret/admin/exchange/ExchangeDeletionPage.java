@@ -4,6 +4,7 @@ import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.web.page.EffectList;
+import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
@@ -15,6 +16,7 @@ import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.control.BindingPage;
 import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.ui.Model;
@@ -44,7 +46,7 @@ class ExchangeDeletionPage {
 
     @GetMapping(PATH)
     String showConfirmation(
-            @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model) {
+            @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model, HttpServletRequest request) {
         NoAccessException.requireVhostAccess(frame.user(), in);
         ExchangeView exchange = queries.get(ExchangeOperations.GET.at(in, name));
         Bindings bindings = bindings(in, name);
@@ -54,7 +56,8 @@ class ExchangeDeletionPage {
         model.addAttribute("count", bindings.size());
         model.addAttribute("lost", Formats.count(bindings.size(), "binding"));
         model.addAttribute("publishers", publishers(exchange));
-        model.addAttribute("effects", effects(in, name));
+        // The background refresh updates only the frame, so it needs no preview.
+        model.addAttribute("effects", FragmentInterceptor.isFromScript(request) ? EffectList.unknown("Reload the page.") : effects(in, name));
         return "exchange/delete";
     }
 
