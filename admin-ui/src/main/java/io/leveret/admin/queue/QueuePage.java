@@ -292,7 +292,7 @@ class QueuePage {
         String source = fields.getOrDefault("source", "");
         String key = fields.getOrDefault("key", "~");
         EffectList effects = EffectList.ofDeletion(queries, DeletionOperations.BINDING.at(vhost, source, "q", name, key));
-        Confirmation.of("Unbind " + name + " from " + source + "?", effects, "Unbind", Paths.queue(vhost, name))
+        Confirmation.of("Unbind “" + name + "” from “" + source + "”?", effects, "Unbind", Paths.queue(vhost, name))
                 .requireConfirmed(fields);
         commands.apply(BindingOperations.UNBIND.at(vhost, source, "q", name, key));
         flash.addFlashAttribute("done", "Unbound from " + source + ".");
@@ -309,10 +309,11 @@ class QueuePage {
     private String delete(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         if (Confirmation.needsPrompt(fields)) {
             Confirmation.of(
-                            "Delete queue " + Formats.qualified(name, vhost) + "?",
-                            EffectList.ofDeletion(queries, DeletionOperations.QUEUE.at(vhost, name)),
+                            "Delete queue " + Formats.qualified("“" + name + "”", vhost) + "?",
+                            "A deleted queue and its messages cannot be restored.",
                             "Delete queue",
                             Paths.queue(vhost, name))
+                    .withEffects(EffectList.ofDeletion(queries, DeletionOperations.QUEUE.at(vhost, name)))
                     .withNameToType(name)
                     .requireConfirmed(fields);
         }

@@ -88,7 +88,7 @@ class VhostPages {
     private void confirmDeletion(String name, Map<String, String> fields) {
         Confirmation.of(
                         "Delete virtual host " + name + "?",
-                        "Its queues, exchanges, policies and permissions are deleted with it, and cannot be restored.",
+                        "A deleted virtual host and its contents cannot be restored.",
                         "Delete virtual host",
                         "/vhosts")
                 .withEffects(EffectList.ofDeletion(queries, DeletionOperations.VHOST.at(name)))

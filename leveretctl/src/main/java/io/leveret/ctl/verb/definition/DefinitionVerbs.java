@@ -53,7 +53,7 @@ public final class DefinitionVerbs {
                                 Option.withValue("--format", "<format>", "Only json is supported"),
                                 Option.flag(
                                         "--stable",
-                                        "Writes sorted, indented JSON for git, without clients' temporary queues"),
+                                        "Writes sorted, indented JSON for git, without clients' temporary queues and exchanges"),
                                 Option.flag(
                                         "--for-rabbitmq",
                                         "Warns of the settings that RabbitMQ 3.13 refuses or ignores")),

@@ -7,6 +7,7 @@ import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.PolicyOperations;
+import io.leveret.model.control.Behaviour;
 import io.leveret.model.control.SettingsChange;
 import io.leveret.model.control.Severity;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Requests a node's preview of a policy change, and turns it into warnings or the text of a dry run. */
@@ -29,21 +31,37 @@ final class PolicyPreviews {
 
     private PolicyPreviews() {}
 
+    /**
+     * A preview whose warnings are printed after the change is made.
+     *
+     * @param body missing if the preview has failed
+     */
+    record Result(List<String> warnings, JsonNode body) {
+        static Result failed(String cause) {
+            return new Result(List.of("The effects are unknown, because the preview " + cause), MissingNode.getInstance());
+        }
+    }
+
+    /** Whether the node has reported keys that have no effect. It checks only where the policy applies. */
+    static boolean reportsIneffectiveKeys(JsonNode preview) {
+        return preview.path("changes").values().stream()
+                .anyMatch(change -> change.path("behaviour").asString("").equals(Behaviour.KEY_WITHOUT_EFFECT.code()));
+    }
+
     static Call<?> ofSave(Invocation call, PolicyOperations kind, String name, ObjectNode body) {
         return kind.preview.at().withBody(body.deepCopy().put("vhost", call.vhost()).put("name", name));
     }
 
-    /** Returns the warnings to print after the change is made. A failure is one of them, and never stops the change. */
-    static List<String> fetchWarnings(Invocation call, Call<?> request) {
+    /** Requests a preview. A failure becomes a warning, and never stops the change. */
+    static Result fetch(Invocation call, Call<?> request) {
         Response response;
         try {
             response = call.request(request);
         } catch (CtlException e) {
-            String cause = e.status() == CtlException.TIMED_OUT ? "timed out." : "got no response.";
-            return List.of("The effects are unknown, because the preview " + cause);
+            return Result.failed(e.status() == CtlException.TIMED_OUT ? "timed out." : "got no response.");
         }
         if (!response.isOk()) {
-            return List.of("The effects are unknown, because the preview failed: " + response.reason());
+            return Result.failed("failed: " + response.reason());
         }
         JsonNode preview = response.body();
         // Mapping to records starts Jackson's mapper, which takes longer than the rest of the command.
@@ -51,7 +69,7 @@ final class PolicyPreviews {
                 .filter(change -> !change.path("severity").asString("").equals(Severity.INFO.code()));
         List<String> warnings = new ArrayList<>(EffectFormatter.ONE_VHOST.warnings(toEffects(changes)));
         warnings.addAll(remarks(preview));
-        return warnings;
+        return new Result(warnings, preview);
     }
 
     /** Formats the result of a dry run. */

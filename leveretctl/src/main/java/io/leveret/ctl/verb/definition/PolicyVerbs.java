@@ -100,12 +100,14 @@ public final class PolicyVerbs {
         body.set("definition", parseJson(definition));
         body.put("priority", Integer.parseInt(priority));
         body.put("apply-to", call.options().getOrDefault("apply-to", "all"));
-        changeOrPreview(
+        JsonNode preview = changeOrPreview(
                 call,
                 kind.save.at(call.vhost(), call.arg(0)).withBody(body),
                 PolicyPreviews.ofSave(call, kind, call.arg(0), body),
                 CtlException.noVhost(call.vhost()));
-        IneffectiveSettings.checkKeys(body.path("definition").propertyNames()).forEach(call::warn);
+        if (!PolicyPreviews.reportsIneffectiveKeys(preview)) {
+            IneffectiveSettings.checkKeys(body.path("definition").propertyNames()).forEach(call::warn);
+        }
         IneffectiveSettings.checkClassicQueues(
                         body.path("apply-to").asString(),
                         body.path("definition").propertyNames())
@@ -113,17 +115,18 @@ public final class PolicyVerbs {
         warnAboutUnknownNodes(call, body.path("definition").path(PolicyKey.HA_PARAMS.key()));
     }
 
-    /** Makes a change and warns of its effects, or only prints the preview for a dry run. */
-    private static void changeOrPreview(Invocation call, Call<?> change, Call<?> preview, CtlException ifMissing) {
+    /** Makes a change and warns of its effects, or only prints the preview for a dry run. Returns the preview. */
+    private static JsonNode changeOrPreview(Invocation call, Call<?> change, Call<?> preview, CtlException ifMissing) {
         if (call.has("dry-run")) {
             JsonNode result = call.request(preview).bodyOrThrow(ifMissing);
             call.printInfo("Dry run: nothing was changed.");
             call.printResult(PolicyPreviews.format(result), result);
-            return;
+            return result;
         }
-        List<String> warnings = PolicyPreviews.fetchWarnings(call, preview);
+        PolicyPreviews.Result result = PolicyPreviews.fetch(call, preview);
         call.request(change).bodyOrThrow(ifMissing);
-        warnings.forEach(call::warn);
+        result.warnings().forEach(call::warn);
+        return result.body();
     }
 
     private static void warnAboutUnknownNodes(Invocation call, JsonNode policyNodes) {

@@ -65,6 +65,17 @@ class PolicyVerbsTest extends CtlTest {
     }
 
     @Test
+    void aKeyThatTheNodeReportsAsIneffectiveIsNamedOnce() {
+        answers.put("PUT /policies/%2F/p", "201");
+        answers.put("POST /policies/preview", """
+                200 {"changes":[{"vhost":"/","behaviour":"key_without_effect","severity":"ineffective","risky":false,
+                "count":1,"names":["p"],"sentence":"Policy 'p' sets delayed-retry-min without effect"}]}""");
+
+        assertThat(run("set_policy", "p", ".*", "{\"delayed-retry-min\":5}").err())
+                .containsOnlyOnce("delayed-retry-min");
+    }
+
+    @Test
     void aNodeThatDoesNotExistIsNamed() {
         answers.put("PUT /policies/%2F/p", "201");
         answers.put("GET /nodes", "200 [{\"name\":\"a@h\"}]");
