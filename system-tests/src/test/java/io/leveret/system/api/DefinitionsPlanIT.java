@@ -72,7 +72,7 @@ class DefinitionsPlanIT {
         String file = write(definitions("renamed", "'ha-mode':'all'"));
         assertThat(cluster.ctl(2, "apply", "--yes", "--prune", "policies", file).out())
                 .contains("Applied: 1 created, 0 updated, 1 removed")
-                .doesNotContain("Risk");
+                .doesNotContain("Loses messages", "Disrupts clients", "Less protection");
         // Synchronisation is manual, so a mirror that was dropped would not be in sync again.
         awaitQueue(1);
         assertThat(cluster.ctl(3, "plan", "--prune", "policies", file).code()).isZero();
@@ -82,10 +82,10 @@ class DefinitionsPlanIT {
     void importAnnouncesLostMirrorsAndRecordsOldPolicy() throws Exception {
         String file = write(definitions("base", "'max-length':77"));
         assertThat(cluster.ctl(1, "import_definitions", "--dry-run", file).out())
-                .containsPattern("Risk .*ha-mode");
+                .containsPattern("Less protection in vhost 'plan': .*ha-mode");
         Cluster.Output imported = cluster.ctl(1, "import_definitions", file);
         assertThat(imported.code()).isZero();
-        assertThat(imported.err()).contains("loses ha-mode");
+        assertThat(imported.err()).containsPattern("Warning: Less protection .*ha-mode");
         assertThat(cluster.get("/api/timeline?kind=policy&vhost=plan&last=1").toString())
                 .containsSubsequence("before", "ha-mode", "after", "max-length");
     }

@@ -156,9 +156,9 @@ class PolicyIT {
             Cluster.Output dryRun =
                     cluster.ctl(1, "set_policy", "--dry-run", "--priority=99", "top", "^displaced", "{" + retry);
             assertThat(dryRun.out())
-                    .contains(
-                            "1 queue loses ha-mode and x-message-deduplication, which came from 'unique'.",
-                            "Add \"inherit\":true");
+                    .containsPattern("Less protection: .*ha-mode from 'unique'")
+                    .containsPattern("Less protection: .*x-message-deduplication from 'unique'")
+                    .contains("Add \"inherit\":true");
 
             Cluster.Output kept =
                     cluster.ctl(1, "set_policy", "--priority=99", "top", "^displaced", "{\"inherit\":true," + retry);
@@ -176,7 +176,7 @@ class PolicyIT {
 
         Cluster.Output replaced = cluster.ctl(1, "set_policy", "--priority=99", "top", "^displaced", "{" + retry);
         assertThat(replaced.code()).isZero();
-        assertThat(replaced.err()).contains("Warning: 1 queue loses ha-mode and x-message-deduplication");
+        assertThat(replaced.err()).containsPattern("Warning: Less protection: .*ha-mode").containsPattern("Warning: Less protection: .*x-message-deduplication");
         Awaitility.await()
                 .untilAsserted(() -> assertThat(cluster.get("/api/timeline?kind=policy&name=top")
                                 .findValues("before"))

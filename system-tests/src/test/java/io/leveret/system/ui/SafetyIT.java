@@ -94,12 +94,12 @@ class SafetyIT {
         cluster.policy("seed", "^nothing", "{\"ha-mode\":\"all\"}");
         operator.opens("/policies?in=%2F&edit=seed");
         operator.enters("Pattern", QUEUE);
-        assertThat(operator.reads(".preview", "1 queue stay unsynchronised"))
+        assertThat(operator.reads(".preview", "1 queue will have a mirror without the backlog"))
                 .doesNotContain("to copy", "No queue loses", "dropped");
         operator.picture("safety-preview");
         assertThat(cluster.ctl(1, "set_policy", "seed", QUEUE, "{\"ha-mode\":\"all\"}")
                         .err())
-                .contains("1 queue stay unsynchronised");
+                .contains("1 queue will have a mirror without the backlog");
         await().until(() ->
                 cluster.get("/api/queues/%2F/" + QUEUE).path("slave_nodes").size() == 2);
     }
@@ -171,7 +171,7 @@ class SafetyIT {
             assertThat(cluster.ctl(1, "what_if", "--stop", LEADER).out())
                     .containsSubsequence("fail over with all messages", QUEUE, Cluster.name(2));
         });
-        assertThat(cluster.ctl(1, "clear_policy", "two").err()).contains("1 queue will have fewer mirrors");
+        assertThat(cluster.ctl(1, "clear_policy", "two").err()).contains("1 queue will no longer be mirrored");
     }
 
     @Test
