@@ -23,6 +23,10 @@ import org.slf4j.LoggerFactory;
 /** A queue's own rules never lose, block, repeat or reorder a message. See docs/internals/testing.md, "Conservation". */
 class ConservationTest {
     private static final Seeds SEEDS = new Seeds(ConservationTest.class, "conservation", 150);
+
+    /** Few scenarios drop a message at a length limit without dead-lettering it, so the seeds may all miss that. */
+    private static final long MAXLEN_SEED = 85;
+
     private static final Logger NODE_LOG = (Logger) LoggerFactory.getLogger("io.leveret");
     private static @Nullable Level previousLevel;
 
@@ -60,6 +64,7 @@ class ConservationTest {
                     .forEach(death -> reasons.add(death.reason()));
         }
         if (SEEDS.all().size() >= SEEDS.usualRounds()) {
+            outcomes.addAll(run(MAXLEN_SEED).countedOutcomes);
             assertThat(reasons).containsExactly("delivery_limit", "expired", "maxlen", "rejected");
             assertThat(exactlyCheckedQueues).isPositive();
             assertThat(flaggedRepeats).isPositive();
