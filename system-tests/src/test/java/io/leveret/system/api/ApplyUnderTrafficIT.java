@@ -131,7 +131,7 @@ class ApplyUnderTrafficIT {
                     missing.remove(new String(message.getBody(), StandardCharsets.UTF_8));
                 }
             }
-            assertThat(missing).as("lost of %d", routed).isEmpty();
+            assertThat(missing.stream().sorted().limit(10)).as("%d lost of %d", missing.size(), routed).isEmpty();
         });
         System.out.printf("%d confirmed and routed, none lost%n", routed);
     }

@@ -52,7 +52,7 @@ public final class BatchSubmitter<E extends Exception> {
         List<DefinitionChange> changes = batch.changes();
         if (!batch.isAtomic() || changes.size() == 1) {
             submitIndividually(changes);
-        } else if (!submitIfOutdated(changes)) {
+        } else {
             submitAtomically(batch, changes);
         }
     }

@@ -56,7 +56,13 @@ public final class ChangeProposer {
         }
         List<ClusterCommand> steps = new ArrayList<>();
         ClusterImage planned = image;
+        int plannedSteps = 0;
+        boolean hasPairedVhost = !image.definitions().internal().replications().isEmpty();
         for (DefinitionChange change : declarations) {
+            // The guard, and the placement of a queue, depend on the earlier steps. Nothing else needs them applied.
+            while (plannedSteps < steps.size() && (hasPairedVhost || unwrap(change) instanceof DefinitionChange.DeclareQueue)) {
+                planned = planned.apply(planned.index() + 1, steps.get(plannedSteps++)).image();
+            }
             String refusal = PassiveGuard.refusalReason(change, planned.definitions());
             if (refusal != null) {
                 return refused(refusal);
@@ -65,8 +71,6 @@ public final class ChangeProposer {
                     ? declareCommand(declare, planned)
                     : new ClusterCommand.Define(change);
             steps.add(step);
-            // The placement of a queue depends on the earlier steps: on their policies, and on the load that they add.
-            planned = planned.apply(planned.index() + 1, step).image();
         }
         return limits.admitAll(
                 declarations.stream().map(ChangeProposer::unwrap).toList(),

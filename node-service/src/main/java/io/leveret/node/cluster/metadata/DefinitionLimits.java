@@ -96,13 +96,17 @@ public final class DefinitionLimits implements MetadataListener {
         long addedBytes = 0;
         DefinitionsImage next = image.definitions();
         for (DefinitionChange change : changes) {
-            String violation = checkSettingLimits(change, next);
+            long bytes = estimateAddedBytes(change);
+            String violation = bytes == 0 ? checkSettingLimits(change, next) : null;
             if (violation != null) {
                 return proposeUnless(violation, 0, proposal);
             }
-            DefinitionChange.AppliedChange applied = change.applyTo(next);
-            addedBytes += applied.outcome().kind() == Outcome.Kind.CREATED ? estimateAddedBytes(change) : 0;
-            next = applied.image();
+            // No quota of settings counts the topology, which is most of a large batch.
+            boolean isTopology = change instanceof DefinitionChange.Bind
+                    || change instanceof DefinitionChange.DeclareQueue
+                    || change instanceof DefinitionChange.DeclareExchange;
+            addedBytes += isTopology || isNew(change, next) ? bytes : 0;
+            next = isTopology ? next : change.applyTo(next).image();
         }
         return proposeUnless(addedBytes == 0 ? null : checkHeapLimit(addedBytes, () -> true, image), addedBytes, proposal);
     }

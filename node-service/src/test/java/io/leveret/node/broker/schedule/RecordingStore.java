@@ -30,7 +30,9 @@ public final class RecordingStore {
         states.add(store.image());
         store.addListener((ClusterDelta delta, ClusterImage image) -> {
             deltas.add(delta);
-            states.add(image.definitions());
+            if (!image.definitions().equals(states.get(states.size() - 1))) {
+                states.add(image.definitions());
+            }
         });
     }
 

@@ -12,6 +12,7 @@ import io.leveret.node.broker.definitions.PolicyMatcher;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ public final class TransitionChecker {
                 Behaviour old = before.get(object);
                 // The order of a cycle that cannot form one command favours the existing objects.
                 if (old != null || flags == Flags.ALL || (flags == Flags.RELEASE_1_3 && object.startsWith("queue "))) {
-                    check(object, now, old, after.get(object));
+                    check(object, now, old, Objects.requireNonNull(after.get(object)));
                 }
             });
             assertThat(state.permissions(VHOST))

@@ -12,12 +12,16 @@ import io.leveret.node.control.spi.VhostInitializer;
 import io.leveret.node.runtime.SecureRandomness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,6 +56,23 @@ class IntermediateStatesTest {
                 assertThat(recording.states()).hasSizeLessThanOrEqualTo(2);
             }
         });
+    }
+
+    @Test
+    void theReportNamesQueuesThatMustPrecedeTheirPolicy() {
+        RecordingStore recording = new RecordingStore(new RandomTransition(1, Flags.ALL, false).oldChanges());
+        String queues = IntStream.range(0, 300)
+                .mapToObj(i -> "{'name':'dlq" + i + "','durable':true}")
+                .collect(Collectors.joining(","));
+        String json = "{'queues':[" + queues + "],'policies':[{'name':'all','pattern':'.*','priority':99,"
+                + "'definition':{'dead-letter-exchange':''}}]}";
+        DefinitionsFile file =
+                new DefinitionsFile(VHOST).add("", Json.parse(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
+        DefinitionsImport plan = target(recording).planImport(file, null);
+
+        plan.noteEarlyQueues(plan.changes().toList());
+
+        assertThat(plan.report().remarks()).anyMatch(line -> line.contains("it and 299 more start under the old policies"));
     }
 
     @ParameterizedTest
