@@ -228,7 +228,9 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         formerDeadLetterSources =
                 localQueues.stream().filter(this::isDeadLettering).collect(Collectors.toSet());
         List<DefinitionChange> batched = new ArrayList<>(changes);
-        if (batch.steps().stream().flatMap(step -> policyFeatures(step).stream()).allMatch(localImage()::isEnabled)) {
+        if (batch.steps().stream()
+                .flatMap(step -> policyFeatures(step).stream())
+                .allMatch(localImage()::isEnabled)) {
             batched.removeIf(PolicyReplacement::isPolicyChange);
             batched.add(batch);
         }
@@ -240,7 +242,9 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
         return change instanceof DefinitionChange.DeclareQueue declare
                 ? !policies.forQueue(localImage(), declare.queue())
                         .definition()
-                        .equals(activePolicies.forQueue(desired.image(), declare.queue()).definition())
+                        .equals(activePolicies
+                                .forQueue(desired.image(), declare.queue())
+                                .definition())
                 : PolicyReplacement.isPolicyChange(change);
     }
 

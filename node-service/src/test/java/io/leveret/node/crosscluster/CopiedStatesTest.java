@@ -34,7 +34,9 @@ class CopiedStatesTest {
             List<DefinitionChange> setUp = new ArrayList<>(transition.oldChanges());
             setUp.add(new DefinitionChange.SetReplication(
                     VHOST,
-                    VhostReplicationState.NONE.with(VhostReplicationState.Role.PASSIVE).withUsers(List.of("u0", "u1"))));
+                    VhostReplicationState.NONE
+                            .with(VhostReplicationState.Role.PASSIVE)
+                            .withUsers(List.of("u0", "u1"))));
             RecordingStore recording = new RecordingStore(setUp);
             try {
                 follow(recording, transition);
@@ -42,8 +44,12 @@ class CopiedStatesTest {
                 throw new AssertionError(e);
             }
             recording.check(transition);
-            assertThat(new VhostDefinitions(recording.store().image(), VHOST).snapshot().digest())
-                    .isEqualTo(new VhostDefinitions(transition.after(), VHOST).snapshot().digest());
+            assertThat(new VhostDefinitions(recording.store().image(), VHOST)
+                            .snapshot()
+                            .digest())
+                    .isEqualTo(new VhostDefinitions(transition.after(), VHOST)
+                            .snapshot()
+                            .digest());
         });
     }
 

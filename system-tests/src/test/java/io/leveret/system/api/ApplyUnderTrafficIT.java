@@ -71,12 +71,14 @@ class ApplyUnderTrafficIT {
         Cluster cluster = Cluster.shared();
         int victim = run % 3 + 1;
         int survivor = victim % 3 + 1;
-        assertThat(cluster.api("POST", "/api/definitions", OLD_POLICIES).status()).isEqualTo(204);
+        assertThat(cluster.api("POST", "/api/definitions", OLD_POLICIES).status())
+                .isEqualTo(204);
         try (Connection connection = cluster.connect(victim)) {
             connection.createChannel().queueDeclare("jobs", true, false, false, Map.of());
         }
         cluster.awaitInSync("jobs", 2);
-        String file = Files.writeString(directory.resolve("definitions.json"), FILE).toString();
+        String file =
+                Files.writeString(directory.resolve("definitions.json"), FILE).toString();
         ExecutorService executor = Executors.newSingleThreadExecutor();
         try (Connection connection = cluster.connect(survivor)) {
             Channel channel = connection.createChannel();
@@ -131,7 +133,9 @@ class ApplyUnderTrafficIT {
                     missing.remove(new String(message.getBody(), StandardCharsets.UTF_8));
                 }
             }
-            assertThat(missing.stream().sorted().limit(10)).as("%d lost of %d", missing.size(), routed).isEmpty();
+            assertThat(missing.stream().sorted().limit(10))
+                    .as("%d lost of %d", missing.size(), routed)
+                    .isEmpty();
         });
         System.out.printf("%d confirmed and routed, none lost%n", routed);
     }

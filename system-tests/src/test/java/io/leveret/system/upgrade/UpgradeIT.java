@@ -308,7 +308,8 @@ class UpgradeIT {
                 String queue = limit == 1 ? "'queues':[{'vhost':'/','name':'Q.new','durable':true}]," : "";
                 String json = ("{" + queue + policy + binding + "}").formatted(limit, limit);
                 Path file = Files.writeString(
-                        cluster.directory().resolve("together.json"), json.replace('\'', '"').replace("Q", name));
+                        cluster.directory().resolve("together.json"),
+                        json.replace('\'', '"').replace("Q", name));
                 ctl(PRESENT, 1, "import_definitions", file.toString());
                 for (int i = 0; i < 3; i++) {
                     channel.basicPublish("amq.direct", name + limit, null, new byte[0]);

@@ -56,7 +56,8 @@ public final class ChangeSchedule {
     }
 
     /** Returns the declarations that must precede their queue's final policy, because it needs too many of them. */
-    public static List<DefinitionChange.DeclareQueue> findEarlyQueues(DefinitionsImage before, List<DefinitionChange> changes) {
+    public static List<DefinitionChange.DeclareQueue> findEarlyQueues(
+            DefinitionsImage before, List<DefinitionChange> changes) {
         BatchSize size = BatchSize.of(changes);
         if (size.policies() == 0 || size.queues() == 0 || size.fits(before)) {
             return List.of();
@@ -73,7 +74,8 @@ public final class ChangeSchedule {
                 } else if (change instanceof DefinitionChange.DeclareQueue declare
                         && !interim.forQueue(image, declare.queue())
                                 .definition()
-                                .equals(last.forQueue(schedule.after, declare.queue()).definition())) {
+                                .equals(last.forQueue(schedule.after, declare.queue())
+                                        .definition())) {
                     early.add(declare);
                 }
             }
@@ -111,7 +113,9 @@ public final class ChangeSchedule {
 
     private Stream<DefinitionChange> toSubmit(DefinitionChange change) {
         if (change instanceof DefinitionChange.ReplacePolicies batch) {
-            boolean isUsable = before.isEnabled(Feature.POLICY_BATCHES) && !batch.replacements().isEmpty() && !batch.isTooLarge();
+            boolean isUsable = before.isEnabled(Feature.POLICY_BATCHES)
+                    && !batch.replacements().isEmpty()
+                    && !batch.isTooLarge();
             return isUsable ? Stream.of(batch) : batch.steps().stream();
         }
         return isOverwritten(change) ? Stream.empty() : Stream.of(change);
@@ -176,7 +180,8 @@ public final class ChangeSchedule {
                 openGroups.add(group);
                 openSize = openSize.plus(BatchSize.of(group));
                 if (openSize.changes() == MAX_IN_FLIGHT
-                        || openSize.queues() >= Math.min(MAX_QUEUES_IN_FLIGHT, 1 + declaredQueues / IN_FLIGHT_DIVISOR)) {
+                        || openSize.queues()
+                                >= Math.min(MAX_QUEUES_IN_FLIGHT, 1 + declaredQueues / IN_FLIGHT_DIVISOR)) {
                     declaredQueues += openSize.queues();
                     closeBatch(false);
                 }

@@ -60,8 +60,10 @@ public final class ChangeProposer {
         boolean hasPairedVhost = !image.definitions().internal().replications().isEmpty();
         for (DefinitionChange change : declarations) {
             // The guard, and the placement of a queue, depend on the earlier steps. Nothing else needs them applied.
-            while (plannedSteps < steps.size() && (hasPairedVhost || unwrap(change) instanceof DefinitionChange.DeclareQueue)) {
-                planned = planned.apply(planned.index() + 1, steps.get(plannedSteps++)).image();
+            while (plannedSteps < steps.size()
+                    && (hasPairedVhost || unwrap(change) instanceof DefinitionChange.DeclareQueue)) {
+                planned = planned.apply(planned.index() + 1, steps.get(plannedSteps++))
+                        .image();
             }
             String refusal = PassiveGuard.refusalReason(change, planned.definitions());
             if (refusal != null) {

@@ -108,7 +108,8 @@ public final class DefinitionLimits implements MetadataListener {
             addedBytes += isTopology || isNew(change, next) ? bytes : 0;
             next = isTopology ? next : change.applyTo(next).image();
         }
-        return proposeUnless(addedBytes == 0 ? null : checkHeapLimit(addedBytes, () -> true, image), addedBytes, proposal);
+        return proposeUnless(
+                addedBytes == 0 ? null : checkHeapLimit(addedBytes, () -> true, image), addedBytes, proposal);
     }
 
     private CompletionStage<Outcome> proposeUnless(

@@ -162,9 +162,10 @@ public final class DefinitionsImport {
         List<DefinitionChange.DeclareQueue> early = ChangeSchedule.findEarlyQueues(cluster.definitions(), changes);
         if (!early.isEmpty()) {
             Objects.requireNonNull(entriesByChange().get(early.get(0)))
-                    .addNote((early.size() == 1 ? "it starts" : "it and " + (early.size() - 1) + " more start")
-                            + " under the old policies, because the new ones send messages there, and all that cannot"
-                            + " change in one step. To avoid this, first apply these queues with a policy of their own");
+                    .addNote(
+                            (early.size() == 1 ? "it starts" : "it and " + (early.size() - 1) + " more start")
+                                    + " under the old policies, because the new ones send messages there, and all that cannot"
+                                    + " change in one step. To avoid this, first apply these queues with a policy of their own");
         }
     }
 

@@ -35,8 +35,8 @@ record ScheduleExecutor(Definitions store, String author, IntConsumer progress) 
             List<DefinitionChange> changes,
             BiConsumer<DefinitionChange, String> onRefused,
             BiFunction<DefinitionChange, String, ControlApiException> unknownOutcome) {
-        BatchSubmitter<RuntimeException> submitter = new BatchSubmitter<>(
-                store, author, UnaryOperator.identity(), Await::result, (change, refusal) -> {
+        BatchSubmitter<RuntimeException> submitter =
+                new BatchSubmitter<>(store, author, UnaryOperator.identity(), Await::result, (change, refusal) -> {
                     if (refusal.kind() == Outcome.RefusalKind.STALE
                             || refusal.kind() == Outcome.RefusalKind.UNAVAILABLE) {
                         throw ControlApiException.unavailable(refusal.reason());

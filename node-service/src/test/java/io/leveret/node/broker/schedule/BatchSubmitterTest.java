@@ -89,10 +89,16 @@ class BatchSubmitterTest {
         Map<String, Object> large = Map.of("note", "x".repeat(1_000_000));
         Outcome outcome = Outcome.CREATED;
         for (int i = 0; !outcome.isRefused(); i++) {
-            outcome = recording.store().submit(queue("q" + i, large)).toCompletableFuture().join();
+            outcome = recording
+                    .store()
+                    .submit(queue("q" + i, large))
+                    .toCompletableFuture()
+                    .join();
         }
         DefinitionChange huge = queue("one too many", large);
-        batch = new ChangeSchedule(recording.store().image(), List.of(CHANGES.get(0), huge)).batches().get(0);
+        batch = new ChangeSchedule(recording.store().image(), List.of(CHANGES.get(0), huge))
+                .batches()
+                .get(0);
 
         submit();
 

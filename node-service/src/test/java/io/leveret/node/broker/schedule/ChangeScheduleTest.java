@@ -38,7 +38,8 @@ class ChangeScheduleTest {
     }
 
     private static List<DefinitionsImage> statesByBatch(DefinitionsImage before, List<DefinitionChange> changes) {
-        return states(before, new ChangeSchedule(before, changes).batches().stream().map(Batch::changes));
+        return states(
+                before, new ChangeSchedule(before, changes).batches().stream().map(Batch::changes));
     }
 
     private static List<DefinitionChange> order(DefinitionsImage before, List<DefinitionChange> changes) {
@@ -48,7 +49,9 @@ class ChangeScheduleTest {
 
     private static List<DefinitionChange> repeat(
             int count, IntFunction<List<DefinitionChange>> each, DefinitionChange... first) {
-        return Stream.concat(Stream.of(first), IntStream.range(0, count).mapToObj(each).flatMap(List::stream))
+        return Stream.concat(
+                        Stream.of(first),
+                        IntStream.range(0, count).mapToObj(each).flatMap(List::stream))
                 .toList();
     }
 
@@ -88,8 +91,12 @@ class ChangeScheduleTest {
         List<DefinitionChange> changes = repeat(
                 1000,
                 i -> List.of(
-                        queue("work" + i, Map.of("x-dead-letter-exchange", "retry", "x-dead-letter-routing-key", "k" + i)),
-                        queue("wait" + i, Map.of("x-dead-letter-exchange", "main", "x-dead-letter-routing-key", "k" + i)),
+                        queue(
+                                "work" + i,
+                                Map.of("x-dead-letter-exchange", "retry", "x-dead-letter-routing-key", "k" + i)),
+                        queue(
+                                "wait" + i,
+                                Map.of("x-dead-letter-exchange", "main", "x-dead-letter-routing-key", "k" + i)),
                         binding("main", "work" + i, "k" + i),
                         binding("retry", "wait" + i, "k" + i)),
                 policy("ha", ".*", 0, Map.of("ha-mode", "all")),
@@ -124,7 +131,8 @@ class ChangeScheduleTest {
     void aLongChainOfTargetsIsDeclaredFromItsEnd() {
         List<DefinitionChange> changes = repeat(
                 20_000,
-                i -> List.of(queue("q" + i, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "q" + (i + 1)))));
+                i -> List.of(queue(
+                        "q" + i, Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "q" + (i + 1)))));
 
         List<DefinitionChange> order = order(EMPTY_VHOST, changes);
 
@@ -138,7 +146,8 @@ class ChangeScheduleTest {
         List<DefinitionChange> changes = repeat(
                 3, i -> List.of(policy("p" + i, ".*", i, large)), new DefinitionChange.DeletePolicy(VHOST, "old"));
 
-        assertThat(order(before, changes)).containsExactly(changes.get(3), changes.get(2), changes.get(1), changes.get(0));
+        assertThat(order(before, changes))
+                .containsExactly(changes.get(3), changes.get(2), changes.get(1), changes.get(0));
         assertThat(new ChangeSchedule(before, changes).batches()).hasSize(2);
     }
 
@@ -146,11 +155,14 @@ class ChangeScheduleTest {
     void aNewVhostGetsItsPoliciesThenItsPermissionsWithoutTheDefaultsThatTheyReplace() {
         UserName user = new UserName("u");
         DefinitionChange putUser = new DefinitionChange.PutUser(new UserDefinition(user, "", "", List.of()));
-        DefinitionChange wide = new DefinitionChange.PutPermission(new PermissionDefinition(user, VHOST, ".*", ".*", ".*"));
-        DefinitionChange narrow = new DefinitionChange.PutPermission(new PermissionDefinition(user, VHOST, "", "", "^q"));
+        DefinitionChange wide =
+                new DefinitionChange.PutPermission(new PermissionDefinition(user, VHOST, ".*", ".*", ".*"));
+        DefinitionChange narrow =
+                new DefinitionChange.PutPermission(new PermissionDefinition(user, VHOST, "", "", "^q"));
         DefinitionChange queue = queue("q", Map.of());
 
-        assertThat(order(DefinitionsImage.EMPTY, List.of(Changes.vhost(), putUser, wide, narrow, queue, DEAD_LETTERING)))
+        assertThat(order(
+                        DefinitionsImage.EMPTY, List.of(Changes.vhost(), putUser, wide, narrow, queue, DEAD_LETTERING)))
                 .containsExactly(putUser, Changes.vhost(), DEAD_LETTERING, narrow, queue);
     }
 

@@ -13,7 +13,6 @@ public enum Flags {
     RELEASE_1_3(Feature.DECLARATION_BATCHES, Feature.POLICY_BATCHES, Feature.ATOMIC_DELETION),
     ALL(Feature.DECLARATION_BATCHES, Feature.POLICY_BATCHES, Feature.ATOMIC_DELETION, Feature.DEFINITION_BATCHES);
 
-    @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable
     private final List<Feature> features;
 
     Flags(Feature... features) {

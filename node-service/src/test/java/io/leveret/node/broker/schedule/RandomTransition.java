@@ -81,7 +81,8 @@ public final class RandomTransition {
                         put.permission().user(), VHOST, put.permission().exchange()));
             } else if (change instanceof DefinitionChange.PutPermission put
                     && after.permission(put.permission().user(), VHOST) == null) {
-                changes.add(new DefinitionChange.DeletePermission(put.permission().user(), VHOST));
+                changes.add(
+                        new DefinitionChange.DeletePermission(put.permission().user(), VHOST));
             }
         }
         newChanges.stream()
@@ -103,11 +104,17 @@ public final class RandomTransition {
         boolean hasNewQueues = random.nextInt(4) > 0;
         for (int i = 0; i < NAMES; i++) {
             boolean isOld = !hasNewQueues || random.nextBoolean();
-            addTo(isOld, true, List.of(Changes.queue("q" + i, random.nextInt(3) == 0 ? deadLettering("x-") : Map.of())));
+            addTo(
+                    isOld,
+                    true,
+                    List.of(Changes.queue("q" + i, random.nextInt(3) == 0 ? deadLettering("x-") : Map.of())));
             old.add(isOld ? "q" + i : "");
             isOld = random.nextBoolean();
             Map<String, Object> arguments = random.nextInt(5) == 0 ? Map.of("alternate-exchange", name("x")) : Map.of();
-            addTo(isOld, true, List.of(Changes.exchange("x" + i, random.nextBoolean() ? "direct" : "fanout", arguments)));
+            addTo(
+                    isOld,
+                    true,
+                    List.of(Changes.exchange("x" + i, random.nextBoolean() ? "direct" : "fanout", arguments)));
             old.add(isOld ? "x" + i : "");
         }
         return old;
@@ -181,13 +188,16 @@ public final class RandomTransition {
         Map<String, Object> arguments = random.nextBoolean() ? deadLettering("x-") : Map.of();
         String prefix = random.nextBoolean() ? "queue" : "filler";
         for (int i = 0; i < BatchSize.MAX_QUEUES + 1; i++) {
-            addTo(false, true, List.of(Changes.queue(prefix + i, arguments), Changes.binding("amq.direct", prefix + i, "")));
+            addTo(
+                    false,
+                    true,
+                    List.of(Changes.queue(prefix + i, arguments), Changes.binding("amq.direct", prefix + i, "")));
         }
     }
 
     private DefinitionChange shovel() {
-        Map<String, Object> value = Map.of(
-                "src-uri", "amqp://", "src-queue", "q0", "dest-uri", "amqp://", "dest-queue", "q1");
+        Map<String, Object> value =
+                Map.of("src-uri", "amqp://", "src-queue", "q0", "dest-uri", "amqp://", "dest-queue", "q1");
         return new DefinitionChange.PutParameter(
                 new ParameterDefinition(VHOST, ParameterDefinition.SHOVEL, "s", value, null));
     }

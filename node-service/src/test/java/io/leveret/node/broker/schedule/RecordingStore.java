@@ -26,7 +26,9 @@ public final class RecordingStore {
 
     public RecordingStore(List<DefinitionChange> setUp) {
         store.propose(new ClusterCommand.NodeUp(NODE, 1, new UUID(0, 0), NodeRole.BROKER, Set.of()));
-        setUp.forEach(change -> assertThat(store.submit(change).toCompletableFuture().join().refusal()).isNull());
+        setUp.forEach(change -> assertThat(
+                        store.submit(change).toCompletableFuture().join().refusal())
+                .isNull());
         states.add(store.image());
         store.addListener((ClusterDelta delta, ClusterImage image) -> {
             deltas.add(delta);
@@ -64,11 +66,14 @@ public final class RecordingStore {
         assertThat(last.policies(Changes.VHOST)).containsAllEntriesOf(expected.policies(Changes.VHOST));
         expected.exchanges(Changes.VHOST)
                 .values()
-                .forEach(exchange -> assertThat(expected.bindingsFrom(exchange.name())).allMatch(last::hasBinding));
+                .forEach(exchange ->
+                        assertThat(expected.bindingsFrom(exchange.name())).allMatch(last::hasBinding));
         for (ClusterDelta delta : deltas) {
             assertThat(delta.placements().size()).isLessThanOrEqualTo(BatchSize.MAX_QUEUES);
-            boolean hasSettings = !delta.definitions().policies().isEmpty() || delta.definitions().hasParameters();
-            boolean isSkippedByRelease13 = !delta.definitions().bindingsAdded().isEmpty() && delta.placements().isEmpty();
+            boolean hasSettings = !delta.definitions().policies().isEmpty()
+                    || delta.definitions().hasParameters();
+            boolean isSkippedByRelease13 = !delta.definitions().bindingsAdded().isEmpty()
+                    && delta.placements().isEmpty();
             assertThat(hasSettings && (transition.flags() == Flags.ALL ? delta.isNewBinding() : isSkippedByRelease13))
                     .as("the replicas ignore %s", delta)
                     .isFalse();

@@ -48,12 +48,16 @@ public final class TransitionChecker {
     private static void check(String object, Behaviour now, @Nullable Behaviour old, Behaviour last) {
         boolean isOld = old != null && now.policy.equals(old.policy);
         if (!isOld) {
-            assertThat(now.policy).as("the policy of %s, which was %s", object, old).isEqualTo(last.policy);
+            assertThat(now.policy)
+                    .as("the policy of %s, which was %s", object, old)
+                    .isEqualTo(last.policy);
         }
         if (!isOld || !old.policy.equals(last.policy)) {
             Set<String> missing = new HashSet<>((isOld ? old : last).targets);
             missing.removeAll(now.targets);
-            assertThat(missing).as("missing targets of %s under %s", object, now.policy).isEmpty();
+            assertThat(missing)
+                    .as("missing targets of %s under %s", object, now.policy)
+                    .isEmpty();
         }
     }
 
@@ -75,7 +79,8 @@ public final class TransitionChecker {
         image.exchanges(VHOST).forEach((name, exchange) -> {
             Set<String> targets = new HashSet<>();
             route(image, matcher, alternate(exchange, matcher), null, targets);
-            behaviours.put("exchange " + name, new Behaviour(matcher.forExchange(name).definition(), targets));
+            behaviours.put(
+                    "exchange " + name, new Behaviour(matcher.forExchange(name).definition(), targets));
         });
         return behaviours;
     }
@@ -87,7 +92,8 @@ public final class TransitionChecker {
             @Nullable Object name,
             @Nullable Object key,
             Set<String> reached) {
-        ExchangeDefinition exchange = name == null ? null : image.exchanges(VHOST).get(name.toString());
+        ExchangeDefinition exchange =
+                name == null ? null : image.exchanges(VHOST).get(name.toString());
         if (exchange == null || !reached.add("exchange " + name)) {
             return;
         }
@@ -114,6 +120,8 @@ public final class TransitionChecker {
         return exchange.arguments()
                 .getOrDefault(
                         "alternate-exchange",
-                        matcher.forExchange(exchange.name().value()).definition().get("alternate-exchange"));
+                        matcher.forExchange(exchange.name().value())
+                                .definition()
+                                .get("alternate-exchange"));
     }
 }

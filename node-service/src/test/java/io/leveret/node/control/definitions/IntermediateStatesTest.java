@@ -66,13 +66,14 @@ class IntermediateStatesTest {
                 .collect(Collectors.joining(","));
         String json = "{'queues':[" + queues + "],'policies':[{'name':'all','pattern':'.*','priority':99,"
                 + "'definition':{'dead-letter-exchange':''}}]}";
-        DefinitionsFile file =
-                new DefinitionsFile(VHOST).add("", Json.parse(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
+        DefinitionsFile file = new DefinitionsFile(VHOST)
+                .add("", Json.parse(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)));
         DefinitionsImport plan = target(recording).planImport(file, null);
 
         plan.noteEarlyQueues(plan.changes().toList());
 
-        assertThat(plan.report().remarks()).anyMatch(line -> line.contains("it and 299 more start under the old policies"));
+        assertThat(plan.report().remarks())
+                .anyMatch(line -> line.contains("it and 299 more start under the old policies"));
     }
 
     @ParameterizedTest
