@@ -58,7 +58,8 @@ class DefinitionsPages {
             SignedInUser user,
             HttpServletRequest request,
             HttpServletResponse response) {
-        Upload upload = uploads.findLatest(user.identity(), each -> id.isEmpty() || each.id().equals(id))
+        Upload upload = uploads.findLatest(
+                        user.identity(), each -> id.isEmpty() || each.id().equals(id))
                 .orElse(null);
         boolean isRunning = upload != null && upload.isRunning();
         if (isRunning) {
@@ -123,7 +124,8 @@ class DefinitionsPages {
             SignedInUser user,
             RedirectAttributes flash) {
         Upload upload = uploads.findLatest(
-                        user.identity(), each -> id.isEmpty() ? each.hasPlan(plan) : each.id().equals(id))
+                        user.identity(),
+                        each -> id.isEmpty() ? each.hasPlan(plan) : each.id().equals(id))
                 .orElse(null);
         if (upload == null) {
             return refuse(REDIRECT, UNAVAILABLE, flash);

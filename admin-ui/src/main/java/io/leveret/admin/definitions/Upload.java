@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param result null while the step is running
  */
 public record Upload(
-        String id, String user, Source source, Step step, @Nullable UploadResult result) {
+        String id,
+        String user,
+        Source source,
+        Step step,
+        @Nullable UploadResult result) {
 
     /** What the page can do with a file. */
     public enum Step {

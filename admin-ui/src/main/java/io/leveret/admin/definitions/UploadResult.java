@@ -29,7 +29,13 @@ public record UploadResult(
     }
 
     static UploadResult failed(String reason) {
-        return new UploadResult(null, null, reason.isBlank() ? List.of("No reason was given.") : reason.lines().toList(), false);
+        return new UploadResult(
+                null,
+                null,
+                reason.isBlank()
+                        ? List.of("No reason was given.")
+                        : reason.lines().toList(),
+                false);
     }
 
     static UploadResult unknown(String reason) {

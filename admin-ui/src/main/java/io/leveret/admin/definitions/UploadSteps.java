@@ -61,7 +61,8 @@ final class UploadSteps {
 
     private static DefinitionsUpload parse(Source source) {
         return new DefinitionsUpload(
-                source.vhost(), JsonBody.withRawElements(source.content(), NOT_JSON).fields());
+                source.vhost(),
+                JsonBody.withRawElements(source.content(), NOT_JSON).fields());
     }
 
     private static UploadResult run(Supplier<UploadResult> request) {

@@ -46,7 +46,11 @@ class ExchangeDeletionPage {
 
     @GetMapping(PATH)
     String showConfirmation(
-            @RequestParam String in, @RequestParam String name, @ModelAttribute("frame") PageFrame frame, Model model, HttpServletRequest request) {
+            @RequestParam String in,
+            @RequestParam String name,
+            @ModelAttribute("frame") PageFrame frame,
+            Model model,
+            HttpServletRequest request) {
         NoAccessException.requireVhostAccess(frame.user(), in);
         ExchangeView exchange = queries.get(ExchangeOperations.GET.at(in, name));
         Bindings bindings = bindings(in, name);
@@ -57,7 +61,9 @@ class ExchangeDeletionPage {
         model.addAttribute("lost", Formats.count(bindings.size(), "binding"));
         model.addAttribute("publishers", publishers(exchange));
         // The background refresh updates only the frame, so it needs no preview.
-        model.addAttribute("effects", FragmentInterceptor.isFromScript(request) ? EffectList.unknown("Reload the page.") : effects(in, name));
+        model.addAttribute(
+                "effects",
+                FragmentInterceptor.isFromScript(request) ? EffectList.unknown("Reload the page.") : effects(in, name));
         return "exchange/delete";
     }
 

@@ -192,8 +192,13 @@ class ExchangePage {
         String destination = fields.getOrDefault("destination", "");
         String kind = targetKind(fields);
         String key = fields.getOrDefault("key", "~");
-        EffectList effects = EffectList.ofDeletion(queries, DeletionOperations.BINDING.at(vhost, name, kind, destination, key));
-        Confirmation.of("Unbind “" + destination + "” from “" + name + "”?", effects, "Unbind", Paths.exchange(vhost, name))
+        EffectList effects =
+                EffectList.ofDeletion(queries, DeletionOperations.BINDING.at(vhost, name, kind, destination, key));
+        Confirmation.of(
+                        "Unbind “" + destination + "” from “" + name + "”?",
+                        effects,
+                        "Unbind",
+                        Paths.exchange(vhost, name))
                 .requireConfirmed(fields);
         commands.apply(BindingOperations.UNBIND.at(vhost, name, kind, destination, key));
         flash.addFlashAttribute("done", "Unbound from " + destination + ".");

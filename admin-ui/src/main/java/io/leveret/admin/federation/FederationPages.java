@@ -74,7 +74,8 @@ class FederationPages {
                                             + "unless resource-cleanup-mode is never.",
                                     "Delete upstream",
                                     "/federation")
-                            .withEffects(EffectList.ofDeletion(queries, DeletionOperations.PARAMETER.at("federation-upstream", vhost, name)))
+                            .withEffects(EffectList.ofDeletion(
+                                    queries, DeletionOperations.PARAMETER.at("federation-upstream", vhost, name)))
                             .requireConfirmed(fields);
                     commands.apply(ParameterOperations.CLEAR.at("federation-upstream", vhost, name));
                     flash.addFlashAttribute("done", "The upstream " + name + " is deleted.");

@@ -291,7 +291,8 @@ class QueuePage {
     private void unbind(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {
         String source = fields.getOrDefault("source", "");
         String key = fields.getOrDefault("key", "~");
-        EffectList effects = EffectList.ofDeletion(queries, DeletionOperations.BINDING.at(vhost, source, "q", name, key));
+        EffectList effects =
+                EffectList.ofDeletion(queries, DeletionOperations.BINDING.at(vhost, source, "q", name, key));
         Confirmation.of("Unbind “" + name + "” from “" + source + "”?", effects, "Unbind", Paths.queue(vhost, name))
                 .requireConfirmed(fields);
         commands.apply(BindingOperations.UNBIND.at(vhost, source, "q", name, key));

@@ -76,7 +76,8 @@ class ShovelPages {
                                     "History does not keep the passwords of its URIs. To stop it for a while, pause it.",
                                     "Delete shovel",
                                     "/shovels")
-                            .withEffects(EffectList.ofDeletion(queries, DeletionOperations.PARAMETER.at("shovel", vhost, name)))
+                            .withEffects(EffectList.ofDeletion(
+                                    queries, DeletionOperations.PARAMETER.at("shovel", vhost, name)))
                             .requireConfirmed(fields);
                     commands.apply(ParameterOperations.CLEAR.at("shovel", vhost, name));
                     flashSuccess(flash, name, "is deleted");

@@ -136,7 +136,9 @@ class ImportPageTest extends AdminTest {
 
         assertThat(outcome(url(first))).contains("Applied: 1 created").doesNotContain("Nothing was changed");
         assertThat(outcome(url(second))).contains("value=\"2d\"", "Apply this plan");
-        assertThat(NODE.changes()).filteredOn(change -> change.target().contains("apply")).hasSize(1);
+        assertThat(NODE.changes())
+                .filteredOn(change -> change.target().contains("apply"))
+                .hasSize(1);
     }
 
     @Test
@@ -146,7 +148,9 @@ class ImportPageTest extends AdminTest {
 
         browser.post(PAGE + "/apply", "plan=1d&upload=" + upload);
 
-        assertThat(outcome() + outcome(url(upload))).contains("no longer available").doesNotContain("a.json");
+        assertThat(outcome() + outcome(url(upload)))
+                .contains("no longer available")
+                .doesNotContain("a.json");
         assertThat(NODE.changes()).noneMatch(change -> change.target().contains("apply"));
     }
 

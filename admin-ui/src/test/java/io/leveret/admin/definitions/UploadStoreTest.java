@@ -46,9 +46,11 @@ class UploadStoreTest {
     @Test
     void startsOnlyOneStepFromTheSameState() {
         Upload planned = run("a", 1, () -> RESULT);
-        assertThat(store.start(planned, planned.startStep(Step.APPLY), () -> RESULT)).isTrue();
+        assertThat(store.start(planned, planned.startStep(Step.APPLY), () -> RESULT))
+                .isTrue();
         awaitResult("a");
-        assertThat(store.start(planned, planned.startStep(Step.APPLY), () -> RESULT)).isFalse();
+        assertThat(store.start(planned, planned.startStep(Step.APPLY), () -> RESULT))
+                .isFalse();
     }
 
     @Test
@@ -56,7 +58,11 @@ class UploadStoreTest {
         Upload upload = run("a", 1, () -> {
             throw new IllegalStateException("expected by the test");
         });
-        assertThat(upload.result()).isNotNull().extracting(UploadResult::errors).asString().contains("unexpectedly");
+        assertThat(upload.result())
+                .isNotNull()
+                .extracting(UploadResult::errors)
+                .asString()
+                .contains("unexpectedly");
     }
 
     private Upload run(String id, int size, Supplier<UploadResult> step) {

@@ -176,7 +176,9 @@ class PolicyIT {
 
         Cluster.Output replaced = cluster.ctl(1, "set_policy", "--priority=99", "top", "^displaced", "{" + retry);
         assertThat(replaced.code()).isZero();
-        assertThat(replaced.err()).containsPattern("Warning: Less protection: .*ha-mode").containsPattern("Warning: Less protection: .*x-message-deduplication");
+        assertThat(replaced.err())
+                .containsPattern("Warning: Less protection: .*ha-mode")
+                .containsPattern("Warning: Less protection: .*x-message-deduplication");
         Awaitility.await()
                 .untilAsserted(() -> assertThat(cluster.get("/api/timeline?kind=policy&name=top")
                                 .findValues("before"))

@@ -152,7 +152,8 @@ class PreviewPagesIT {
         operator.clicks("Apply this plan");
         operator.reads("#upload", "Applied: 2 created, 0 updated, 1 removed.");
         takePictures("definitions-applied");
-        assertThat(cluster.get("/api/policies/" + VHOST).findValuesAsString("name")).containsExactly("cap");
+        assertThat(cluster.get("/api/policies/" + VHOST).findValuesAsString("name"))
+                .containsExactly("cap");
         operator.clicks("Close");
     }
 
@@ -168,7 +169,8 @@ class PreviewPagesIT {
         operator.clicks("Import instead…");
         operator.reads("[data-behaviour=expires_messages]", "failed");
         takePictures("definitions-import-preview");
-        assertThat(cluster.api("GET", "/api/policies/" + VHOST + "/ttl", "").status()).isEqualTo(404);
+        assertThat(cluster.api("GET", "/api/policies/" + VHOST + "/ttl", "").status())
+                .isEqualTo(404);
 
         operator.clicks("Import this file");
         operator.reads("#upload", "Imported shop.json", "1 skipped", "1 created");
@@ -178,7 +180,9 @@ class PreviewPagesIT {
 
     private static void upload(Path directory, String json) throws Exception {
         operator.runScript("document.getElementById('pa-into').value = arguments[0]", VHOST);
-        operator.enters("Definitions file", Files.writeString(directory.resolve("shop.json"), json).toString());
+        operator.enters(
+                "Definitions file",
+                Files.writeString(directory.resolve("shop.json"), json).toString());
         operator.clicks("Show plan");
     }
 

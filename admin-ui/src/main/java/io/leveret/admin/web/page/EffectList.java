@@ -33,12 +33,11 @@ public record EffectList(List<SettingsChange> effects, int omitted, String unkno
     /** One effect, formatted for display. */
     public record Row(SettingsChange effect) {
         public Pill severity() {
-            String kind =
-                    switch (effect.severity()) {
-                        case MESSAGE_LOSS, OUTAGE -> "bad";
-                        case LESS_PROTECTION, INEFFECTIVE -> "warn";
-                        case INFO -> "";
-                    };
+            String kind = switch (effect.severity()) {
+                case MESSAGE_LOSS, OUTAGE -> "bad";
+                case LESS_PROTECTION, INEFFECTIVE -> "warn";
+                case INFO -> "";
+            };
             return Pill.of(kind, effect.label());
         }
 
@@ -146,7 +145,8 @@ public record EffectList(List<SettingsChange> effects, int omitted, String unkno
     private Map<String, Long> confirmedCounts() {
         return effects.stream()
                 .filter(effect -> effect.severity().needsConfirmation())
-                .collect(Collectors.toMap(EffectList::digest, effect -> (long) effect.count(), Long::sum, TreeMap::new));
+                .collect(
+                        Collectors.toMap(EffectList::digest, effect -> (long) effect.count(), Long::sum, TreeMap::new));
     }
 
     /** Identifies an effect. The sentence is left out, because its numbers of messages and consumers keep changing. */

@@ -108,7 +108,8 @@ class PageErrorHandler {
         if (RequestContextHolder.currentRequestAttributes()
                         .getAttribute(DispatcherServlet.INPUT_FLASH_MAP_ATTRIBUTE, RequestAttributes.SCOPE_REQUEST)
                 instanceof Map<?, ?> flash) {
-            List.of("done", "doneKind", "doneEffects", "refused", "unfinished").forEach(name -> page.addObject(name, flash.get(name)));
+            List.of("done", "doneKind", "doneEffects", "refused", "unfinished")
+                    .forEach(name -> page.addObject(name, flash.get(name)));
         }
         return page;
     }

@@ -19,7 +19,9 @@ class NoticeDeliveryTest extends WithoutBrowserTest {
     void submitForm() throws Exception {
         logIn("guest", "pw");
         NODE.on("DELETE /users/mon", request -> FakeNode.empty(204));
-        post("/users?name=mon&do=delete&confirmed=yes", Map.of("_csrf", token(get("/vhosts").body())));
+        post(
+                "/users?name=mon&do=delete&confirmed=yes",
+                Map.of("_csrf", token(get("/vhosts").body())));
     }
 
     @ParameterizedTest

@@ -70,7 +70,9 @@ class DeletionEffectsTest extends WithoutBrowserTest {
     @ParameterizedTest
     @MethodSource("deletions")
     void deletesWithUnknownEffectsIfThePreviewIsMissingOrRefused(String form, String object) throws Exception {
-        assertThat(open(form)).contains("The effects are unknown.", "before 1.4.0").doesNotContain("no effect");
+        assertThat(open(form))
+                .contains("The effects are unknown.", "before 1.4.0")
+                .doesNotContain("no effect");
 
         NODE.on("GET /deletion-previews" + object, request -> FakeNode.refused(401, "not_authorised", "Not for you"));
         String question = open(form);

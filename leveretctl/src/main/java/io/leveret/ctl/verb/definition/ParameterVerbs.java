@@ -58,8 +58,11 @@ public final class ParameterVerbs {
         call.announce("Setting runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0) + "\" to \""
                 + call.arg(2) + "\" in vhost \"" + call.vhost() + "\" ...");
         var request = ParameterOperations.SET.at(call.arg(0), call.vhost(), call.arg(1));
-        List<String> warnings = isOperatorPolicy(call) && PolicyVerbs.parseJson(call.arg(2)) instanceof ObjectNode policy
-                ? PolicyPreviews.fetch(call, PolicyPreviews.ofSave(call, PolicyOperations.OPERATOR, call.arg(1), policy)).warnings()
+        List<String> warnings = isOperatorPolicy(call)
+                        && PolicyVerbs.parseJson(call.arg(2)) instanceof ObjectNode policy
+                ? PolicyPreviews.fetch(
+                                call, PolicyPreviews.ofSave(call, PolicyOperations.OPERATOR, call.arg(1), policy))
+                        .warnings()
                 : List.of();
         call.request(request.withBody(valueBody(call.arg(2)))).bodyOrThrow(CtlException.noVhost(call.vhost()));
         warnings.forEach(call::warn);
@@ -70,8 +73,8 @@ public final class ParameterVerbs {
         call.announce("Clearing runtime parameter \"" + call.arg(1) + "\" for component \"" + call.arg(0)
                 + "\" on vhost \"" + call.vhost() + "\" ...");
         List<String> warnings = isOperatorPolicy(call)
-                ? PolicyPreviews.fetch(
-                        call, PolicyOperations.OPERATOR.previewDeletion.at(call.vhost(), call.arg(1))).warnings()
+                ? PolicyPreviews.fetch(call, PolicyOperations.OPERATOR.previewDeletion.at(call.vhost(), call.arg(1)))
+                        .warnings()
                 : List.of();
         call.request(ParameterOperations.CLEAR.at(call.arg(0), call.vhost(), call.arg(1)))
                 .bodyOrThrow("Parameter does not exist");

@@ -38,7 +38,8 @@ final class PolicyPreviews {
      */
     record Result(List<String> warnings, JsonNode body) {
         static Result failed(String cause) {
-            return new Result(List.of("The effects are unknown, because the preview " + cause), MissingNode.getInstance());
+            return new Result(
+                    List.of("The effects are unknown, because the preview " + cause), MissingNode.getInstance());
         }
     }
 
@@ -49,7 +50,9 @@ final class PolicyPreviews {
     }
 
     static Call<?> ofSave(Invocation call, PolicyOperations kind, String name, ObjectNode body) {
-        return kind.preview.at().withBody(body.deepCopy().put("vhost", call.vhost()).put("name", name));
+        return kind.preview
+                .at()
+                .withBody(body.deepCopy().put("vhost", call.vhost()).put("name", name));
     }
 
     /** Requests a preview. A failure becomes a warning, and never stops the change. */
@@ -76,7 +79,8 @@ final class PolicyPreviews {
     static String format(JsonNode preview) {
         List<String> lines = new ArrayList<>();
         lines.add("Queues that match: " + preview.path("matched").asLong(0));
-        lines.add("Queues that the policy applies to: " + preview.path("applied").asLong(0));
+        lines.add(
+                "Queues that the policy applies to: " + preview.path("applied").asLong(0));
         for (Map.Entry<String, String> entry : PLACEMENT_COUNTS) {
             long count = preview.path(entry.getKey()).asLong(0);
             if (count > 0) {
@@ -115,7 +119,8 @@ final class PolicyPreviews {
             lines.add("Add \"inherit\":true to the definition to keep " + String.join(", ", keys) + ".");
         }
         JsonNode priority = preview.path("winning_priority");
-        boolean isOutranked = preview.path("matched").asInt(0) > 0 && preview.path("applied").asInt(0) == 0;
+        boolean isOutranked =
+                preview.path("matched").asInt(0) > 0 && preview.path("applied").asInt(0) == 0;
         if (isOutranked && priority.isNumber()) {
             lines.add("With --priority " + priority.asInt() + ", the policy applies to all queues that it matches.");
         }

@@ -106,7 +106,8 @@ public final class PolicyVerbs {
                 PolicyPreviews.ofSave(call, kind, call.arg(0), body),
                 CtlException.noVhost(call.vhost()));
         if (!PolicyPreviews.reportsIneffectiveKeys(preview)) {
-            IneffectiveSettings.checkKeys(body.path("definition").propertyNames()).forEach(call::warn);
+            IneffectiveSettings.checkKeys(body.path("definition").propertyNames())
+                    .forEach(call::warn);
         }
         IneffectiveSettings.checkClassicQueues(
                         body.path("apply-to").asString(),

@@ -209,7 +209,8 @@ class PolicyVerbsTest extends CtlTest {
         answers.put("GET /policies/%2F/p/deletion", "400 {\"reason\":\"too costly\"}");
 
         assertThat(run("clear_policy", "-q", "p"))
-                .isEqualTo(new Run(0, "", "Warning: The effects are unknown, because the preview failed: too costly\n"));
+                .isEqualTo(
+                        new Run(0, "", "Warning: The effects are unknown, because the preview failed: too costly\n"));
     }
 
     @Test
