@@ -14,6 +14,9 @@ import java.util.Base64;
  * Deterministic and thread-safe.
  */
 public final class LosslessUtf8 {
+    /** Starts the text that stands for bytes which are not UTF-8, as in RabbitMQ. */
+    public static final String BASE64_PREFIX = "Not UTF-8, base64 is: ";
+
     private static final int ESCAPE_BASE = 0xDC00;
 
     private LosslessUtf8() {}
@@ -61,7 +64,7 @@ public final class LosslessUtf8 {
 
     /** Returns text unchanged, and a binary string in the form in which RabbitMQ's HTTP API shows binary headers. */
     public static String toDisplayString(String text) {
-        return isBinary(text) ? "Not UTF-8, base64 is: " + Base64.getEncoder().encodeToString(encode(text)) : text;
+        return isBinary(text) ? BASE64_PREFIX + Base64.getEncoder().encodeToString(encode(text)) : text;
     }
 
     private static int indexOfEscape(String text, int from) {

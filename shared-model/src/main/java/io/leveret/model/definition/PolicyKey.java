@@ -17,21 +17,27 @@ import static io.leveret.model.definition.PolicyValueType.atLeast;
 import static io.leveret.model.definition.PolicyValueType.oneOf;
 import static io.leveret.model.definition.PolicyValueType.range;
 import static io.leveret.model.definition.PolicyValueType.subsetOf;
+import static io.leveret.model.definition.RabbitMqSupport.Values.only;
 
 import io.leveret.model.definition.PolicyPrecedence.Rule;
 import io.leveret.model.definition.PolicyValueType.Kind;
+import io.leveret.model.definition.RabbitMqSupport.Advice;
+import io.leveret.model.definition.RabbitMqSupport.Difference;
+import io.leveret.model.definition.RabbitMqSupport.Values;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Defines every policy key and queue argument. Validation, precedence, the forms and the reference derive from it.
+ * Defines every policy key and queue argument. Validation, precedence, the forms, the warnings of an export and the
+ * reference derive from it.
  *
  * <p>A key is named after its constant: {@code MAX_LENGTH} is {@code max-length}, with the argument
  * {@code x-max-length}. Applying Raft commands depends on the names, queue types and precedence of existing keys, and
@@ -42,12 +48,20 @@ public enum PolicyKey {
             .doc(
                     "Adds this policy's keys to those that would apply without it, instead of replacing them. Default: false.")
             .error("{key} must be {type}, got {value}")
-            .flag("policy_inheritance", Trait.REQUIRES_FLAG)),
+            .flag("policy_inheritance", Trait.REQUIRES_FLAG)
+            .withoutIt(
+                    "only one policy applies",
+                    "copy the inherited keys, such as ha-mode, into this policy, and raise its priority")),
 
     HA_MODE(define(oneOf("all", "exactly", "nodes"), CLASSIC_QUEUES, TYPED, OPERATOR, AFFECTS_SAFETY)
             .doc("Keeps replicas on all nodes, on a number of nodes, or on listed nodes.")
             .invalid("{key} value")
-            .precedence(Rule.ARGUMENT, Rule.MORE_REPLICAS)),
+            .precedence(Rule.ARGUMENT, Rule.MORE_REPLICAS)
+            .differs(
+                    only("nodes"),
+                    CLASSIC_QUEUES,
+                    "there are no mirrors unless RabbitMQ's nodes have the listed names",
+                    "list its nodes in ha-params, or use exactly")),
     HA_PARAMS(define(PolicyValueType.COUNT_OR_NODES, CLASSIC_QUEUES, TYPED, OPERATOR, AFFECTS_SAFETY)
             .doc("The number of replicas, including the leader, or their nodes.")
             .precedence(Rule.ARGUMENT, Rule.MORE_REPLICAS)),
@@ -65,24 +79,37 @@ public enum PolicyKey {
             .error("{key} must be \"always\" or \"when-synced\", got {value}")),
     HA_MIN_IN_SYNC(define(atLeast(1), CLASSIC_QUEUES, EXTENSION, AFFECTS_SAFETY)
             .doc("Publishes are nacked while fewer replicas, including the leader, are in sync. Default: 1.")
+            .withoutIt("a leader without mirrors confirms publishes", "use quorum queues where that matters")
             .error("{key} takes an integer greater than 0, {value} given")),
     HA_KEEP_UNACKED(define(BOOLEAN, CLASSIC_QUEUES, EXTENSION, AFFECTS_SAFETY)
             .doc("Whether consumers keep their unacked messages when the leader fails. Default: false.")
             .error("{key} must be {type}, got {value}")
-            .flag("consumer_claims")),
+            .flag("consumer_claims")
+            .withoutIt("a failover redelivers all unacked messages", "make consumers idempotent")),
     HA_REPLACE_LOST(define(BOOLEAN, CLASSIC_QUEUES, EXTENSION, AFFECTS_SAFETY)
             .doc("Whether ha-mode exactly replaces the replica of a node that is down. Default: true.")
+            .withoutIt("a lost replica is always replaced", "use ha-mode nodes to keep replicas in place")
             .error("{key} must be {type}, got {value}")),
 
-    EXPIRES(limit(atLeast(1), "queue expiry").doc("Milliseconds without use until the queue is deleted.")),
-    MESSAGE_TTL(limit(atLeast(0), "message TTL").doc("Milliseconds that a message may wait.")),
+    EXPIRES(timer(atLeast(1), "queue expiry")
+            .doc("Milliseconds without use until the queue is deleted.")
+            .with(Trait.POLICY_WINS_FOR_QUORUM)),
+    MESSAGE_TTL(timer(atLeast(0), "message TTL").doc("Milliseconds that a message may wait.")),
     DEAD_LETTER_EXCHANGE(define(NAME, QUEUES, ARGUMENT, AFFECTS_SAFETY)
             .doc("Gets rejected and expired messages. Empty means the default exchange.")
             .invalid("dead letter exchange name")),
     DEAD_LETTER_ROUTING_KEY(define(NAME, QUEUES, ARGUMENT, AFFECTS_SAFETY)
-            .doc("Replaces the routing key of dead letters. It needs a dead letter exchange.")),
-    DEAD_LETTER_STRATEGY(define(oneOf("at-most-once", "at-least-once"), QUEUES, ARGUMENT, AFFECTS_SAFETY)
-            .doc("at-least-once keeps a dead letter until its targets have it. Default: at-most-once.")),
+            .doc("Replaces the routing key of dead letters. It needs a dead letter exchange.")
+            .with(Trait.NOT_IN_SHOVELS)),
+    DEAD_LETTER_STRATEGY(define(oneOf("at-most-once", "at-least-once"), QUEUES, TYPED, ARGUMENT, AFFECTS_SAFETY)
+            .doc("at-least-once keeps a dead letter until its targets have it. Default: at-most-once.")
+            .rabbitMqAppliesTo(QUORUM_QUEUES)
+            .differs(new Difference(
+                    only("at-least-once"),
+                    QUORUM_QUEUES,
+                    Map.of("overflow", "reject-publish"),
+                    new Advice(
+                            "dead letters are sent at most once, and can be lost", "set overflow to reject-publish")))),
     DEAD_LETTER_REASONS(define(
                     subsetOf("rejected", "expired", "maxlen", "delivery_limit"),
                     QUEUES,
@@ -91,17 +118,27 @@ public enum PolicyKey {
                     AFFECTS_SAFETY)
             .doc("Dead-letters only for these reasons, and discards the other messages. Default: all four.")
             .error("{key} must be {type}, got {value}")
-            .flag("dead_letter_reasons", Trait.REQUIRES_FLAG)),
+            .flag("dead_letter_reasons", Trait.REQUIRES_FLAG)
+            .withoutIt(
+                    "messages are dead-lettered for every reason",
+                    "let the consumers of dead letters check x-first-death-reason")),
     MAX_LENGTH(limit(atLeast(0), "maximum length").doc("How many ready and retrying messages the queue holds.")),
     MAX_LENGTH_BYTES(limit(atLeast(0), "maximum length in bytes")
             .doc("How many bytes the bodies of ready and retrying messages may have.")),
     MAX_IN_MEMORY_LENGTH(memoryLimit()),
     MAX_IN_MEMORY_BYTES(memoryLimit()),
     MAX_PRIORITY(define(range(Kind.INTEGER, 0, 255), CLASSIC_QUEUES, Trait.ARGUMENT_ONLY)
-            .doc("The highest priority, up to 255.")),
+            .doc("The highest priority, up to 255.")
+            .differs(only(0L), CLASSIC_QUEUES, "messages with a priority overtake the others", "remove the argument")),
     OVERFLOW(define(oneOf("drop-head", "reject-publish", "reject-publish-dlx"), QUEUES, ARGUMENT, OPERATOR, DISCARDS)
             .doc("What a full queue does: drop-head (default), reject-publish or reject-publish-dlx.")
-            .invalid("{key} value")),
+            .invalid("{key} value")
+            .with(Trait.POLICY_WINS_FOR_QUORUM)
+            .differs(
+                    only("reject-publish-dlx"),
+                    QUORUM_QUEUES,
+                    "a full queue drops its oldest messages instead of refusing publishes",
+                    "use reject-publish")),
     QUEUE_MODE(define(oneOf("default", "lazy"), CLASSIC_QUEUES, TYPED, ARGUMENT)
             .doc("lazy keeps the bodies on disk.")
             .invalid("{key} value")),
@@ -116,24 +153,41 @@ public enum PolicyKey {
             .doc("The number of replicas of a new queue. Default: 3.")),
     QUEUE_MASTER_LOCATOR(define(oneOf("client-local", "min-masters", "random"), CLASSIC_QUEUES, TYPED, ARGUMENT)
             .doc("Chooses the first leader: client-local (default), min-masters or random.")
+            .with(Trait.NOT_IN_SHOVELS)
             .error("{value} invalid {key} value")),
     QUEUE_LEADER_LOCATOR(
             define(oneOf("client-local", "balanced", "least-leaders", "random"), QUORUM_QUEUES, TYPED, ARGUMENT)
                     .doc("Chooses the first leader. As an argument, it also applies to classic queues.")
                     .invalid("queue leader locator value")),
     CONSUMER_TIMEOUT(define(atLeast(0), QUEUES, Trait.UNCOMPARED_ARGUMENT, Trait.LOWER_WINS)
-            .doc("Milliseconds in which a consumer must ack a message. Overrides the node's timeout; 0 disables it.")),
+            .doc("Milliseconds in which a consumer must ack a message. Overrides the node's timeout; 0 disables it.")
+            .with(Trait.NOT_IN_SHOVELS)
+            .differs(
+                    only(0L),
+                    QUEUES,
+                    "a channel is closed at the first check that finds an unacked message",
+                    "use a long timeout")),
     DIAGNOSIS_PERIOD(define(range(Kind.INTEGER, 1_000, 86_400_000).orZero(), QUEUES, EXTENSION, OPERATOR)
             .doc("Milliseconds that a problem must last to get a diagnosis; 0 disables diagnoses. Default: 60000.")
+            .withoutIt("nothing diagnoses a queue", "alert on queue lengths instead")
             .invalid("diagnosis period: use 1000 to 86400000 milliseconds, or 0 for no diagnoses")),
 
     DELIVERY_LIMIT(define(atLeast(-1), QUORUM_QUEUES, TYPED, ARGUMENT, OPERATOR, Trait.LOWER_WINS, DISCARDS)
-            .doc("How often a message may be requeued, or -1 for no limit. A classic queue also needs a retry type.")),
+            .doc("How often a message may be requeued, or -1 for no limit. A classic queue also needs a retry type.")
+            .with(Trait.NOT_IN_SHOVELS)
+            .rabbitMqAccepts(Values.of(atLeast(0)))
+            .differs(
+                    only(PolicyKey.NO_DELIVERY_LIMIT),
+                    QUORUM_QUEUES,
+                    "a message is dropped or dead-lettered at its first requeue",
+                    "remove the limit")),
     DELIVERY_COUNT_MODE(define(
                     oneOf("all", "explicit"), QUEUES, EXTENSION, Trait.LENIENT_ARGUMENT, OPERATOR, AFFECTS_SAFETY)
             .doc("explicit does not count or delay the messages that a cleanly closing consumer returns. Default: all.")
             .invalid("delivery count mode: {key} must be {type}")
-            .flag("delivery_count_mode", Trait.REQUIRES_FLAG)),
+            .flag("delivery_count_mode", Trait.REQUIRES_FLAG)
+            .withoutIt(
+                    "messages that a closing consumer returns count towards the delivery limit", "raise that limit")),
     DELAYED_RETRY_TYPE(retry(oneOf("disabled", "all", "failed", "returned"), "delayed retry type")
             .doc("Which requeued messages wait: all, failed or returned.")
             .precedence(Rule.POLICY, Rule.OPERATOR_POLICY)
@@ -161,7 +215,12 @@ public enum PolicyKey {
 
     ALTERNATE_EXCHANGE(define(NAME, ApplyTo.EXCHANGES, AFFECTS_SAFETY)
             .doc("Receives unroutable messages. An exchange argument of the same name wins.")
-            .invalid("alternate exchange name")),
+            .invalid("alternate exchange name")
+            .differs(
+                    only(""),
+                    ApplyTo.EXCHANGES,
+                    "unroutable messages are dropped instead of reaching the queue that their key names",
+                    "name an exchange that is bound to those queues")),
     FEDERATION_UPSTREAM(
             define(STRING, ApplyTo.ALL).doc("Federates from this upstream.").invalid("federation upstream name")),
     FEDERATION_UPSTREAM_SET(define(STRING, ApplyTo.ALL)
@@ -173,11 +232,17 @@ public enum PolicyKey {
     CONSUMER_DISCONNECTED_TIMEOUT(define(atLeast(0), QUEUES, EXTENSION)
             .ignoredBecause("a consumer's messages are requeued when its node is down")),
     TARGET_GROUP_SIZE(define(atLeast(0), QUORUM_QUEUES, TYPED, OPERATOR)
+            .rabbitMqAccepts(Values.of(atLeast(1)))
             .ignoredBecause("x-quorum-initial-group-size sets the number of copies")),
-    MAX_AGE(stream(STRING, "max age", TYPED, ARGUMENT)),
+    MAX_AGE(stream(STRING, "max age", TYPED, ARGUMENT, Trait.NOT_IN_SHOVELS)
+            .rabbitMqAccepts(new Values(
+                    "a positive number with the unit Y, M, D, h, m or s",
+                    value -> value.toString().matches("0*[1-9]\\d*[YMDhms]")))),
     INITIAL_CLUSTER_SIZE(stream(atLeast(1), "cluster size", TYPED, ARGUMENT)),
-    STREAM_MAX_SEGMENT_SIZE_BYTES(stream(atLeast(0), "segment size", TYPED, ARGUMENT)),
-    STREAM_FILTER_SIZE_BYTES(stream(atLeast(0), "filter size"));
+    STREAM_MAX_SEGMENT_SIZE_BYTES(stream(atLeast(0), "segment size", TYPED, ARGUMENT)
+            .rabbitMqAccepts(Values.of(range(Kind.INTEGER, 0, 3_000_000_000L)))),
+    STREAM_FILTER_SIZE_BYTES(
+            stream(atLeast(0), "filter size").rabbitMqAccepts(Values.of(range(Kind.INTEGER, 16, 255))));
 
     /** No limit, as in RabbitMQ 4. With another negative value, release 1.1.0 would drop each requeued message. */
     public static final long NO_DELIVERY_LIMIT = -1;
@@ -185,6 +250,9 @@ public enum PolicyKey {
     public static final int MAX_CACHE_SIZE = 1_000_000;
 
     private static final long MAX_TTL_MILLIS = 315_360_000_000L; // ten years
+    /** An Erlang timer cannot run for much longer than these 285 years. */
+    private static final long MAX_ERLANG_TIMER_MILLIS = 9_000_000_000_000L;
+
     private static final Map<String, @Nullable PolicyKey> BY_KEY = new HashMap<>();
     private static final Map<String, @Nullable PolicyKey> BY_ARGUMENT = new HashMap<>();
 
@@ -208,6 +276,10 @@ public enum PolicyKey {
         PREFIXED,
         /** RabbitMQ 3.13 skips a policy with the key for other queue types ({@code unsupported_policies}). */
         TYPED,
+        /** In RabbitMQ 3.13, a policy beats the argument of a quorum queue, whatever the rule in Leveret. */
+        POLICY_WINS_FOR_QUORUM,
+        /** RabbitMQ 3.13 has the argument, but refuses it among the queue arguments of a shovel. */
+        NOT_IN_SHOVELS,
         /** Operator policies accept the key. */
         OPERATOR,
         /** The lowest value wins. By default, the argument wins, and then the operator policy. */
@@ -288,6 +360,11 @@ public enum PolicyKey {
         return key.startsWith("ha-");
     }
 
+    /** Whether this key selects federation upstreams. */
+    public boolean isFederation() {
+        return key.startsWith("federation-");
+    }
+
     public boolean has(Trait trait) {
         return spec.traits.contains(trait);
     }
@@ -312,6 +389,22 @@ public enum PolicyKey {
     /** Returns the objects that the key is for. {@link QueueType} decides what happens on other queues. */
     public ApplyTo appliesTo() {
         return spec.appliesTo;
+    }
+
+    /** Returns how RabbitMQ treats the key differently, apart from what the traits say. */
+    public RabbitMqSupport rabbitMq() {
+        return spec.rabbitMq;
+    }
+
+    /** Returns whether RabbitMQ has the key for queues of this type. */
+    public boolean isInRabbitMqFor(QueueType type) {
+        return !has(EXTENSION)
+                && type.isCoveredBy(Objects.requireNonNullElse(rabbitMq().appliesTo(), appliesTo()));
+    }
+
+    /** Returns whether RabbitMQ skips a policy with this key for queues of this type. */
+    public boolean makesRabbitMqSkip(QueueType type) {
+        return has(TYPED) && !isInRabbitMqFor(type);
     }
 
     /** Returns the rule for a conflict between the queue argument and the policies. */
@@ -351,6 +444,11 @@ public enum PolicyKey {
                 .invalid(noun);
     }
 
+    private static Spec timer(PolicyValueType type, String noun) {
+        return limit(type, noun)
+                .differs(Values.above(MAX_ERLANG_TIMER_MILLIS), CLASSIC_QUEUES, "the queue crashes", "remove the key");
+    }
+
     private static Spec memoryLimit() {
         return define(atLeast(0), QUORUM_QUEUES, TYPED, ARGUMENT, OPERATOR, Trait.LOWER_WINS)
                 .invalid("maximum memory in bytes")
@@ -359,11 +457,15 @@ public enum PolicyKey {
 
     private static Spec retry(PolicyValueType type, String noun) {
         return define(type, QUEUES, EXTENSION, Trait.LENIENT_ARGUMENT, OPERATOR, Trait.LOWER_WINS, AFFECTS_SAFETY)
-                .invalid(noun + ": {key} must be {type}");
+                .invalid(noun + ": {key} must be {type}")
+                .withoutIt(
+                        "a requeued message returns immediately, and quickly reaches any delivery limit",
+                        "delay retries in the consumer, or in a queue with a message TTL");
     }
 
     private static Spec deduplication(PolicyValueType type) {
-        return define(type, QUEUES, EXTENSION, Trait.PREFIXED, Trait.LENIENT_ARGUMENT, DISCARDS, AFFECTS_SAFETY);
+        return define(type, QUEUES, EXTENSION, Trait.PREFIXED, Trait.LENIENT_ARGUMENT, DISCARDS, AFFECTS_SAFETY)
+                .withoutIt("duplicates are delivered", "make consumers idempotent");
     }
 
     private static Spec stream(PolicyValueType type, String noun, Trait... traits) {
@@ -378,6 +480,7 @@ public enum PolicyKey {
         private Rule argumentRule;
         private Rule operatorRule;
         private String description = "";
+        private RabbitMqSupport rabbitMq = RabbitMqSupport.SAME;
         private @Nullable String error;
         private @Nullable String featureFlag;
         private @Nullable String ignoredReason;
@@ -415,6 +518,37 @@ public enum PolicyKey {
         Spec flag(String name, Trait... flagTraits) {
             featureFlag = name;
             traits.addAll(List.of(flagTraits));
+            return this;
+        }
+
+        Spec with(Trait trait) {
+            traits.add(trait);
+            return this;
+        }
+
+        /** Says what happens in RabbitMQ, which lacks the key. */
+        Spec withoutIt(String consequence, String remedy) {
+            rabbitMq = rabbitMq.withAbsence(new Advice(consequence, remedy));
+            return this;
+        }
+
+        Spec rabbitMqAppliesTo(ApplyTo objects) {
+            rabbitMq = rabbitMq.withAppliesTo(objects);
+            return this;
+        }
+
+        Spec rabbitMqAccepts(Values values) {
+            rabbitMq = rabbitMq.withAccepted(values);
+            return this;
+        }
+
+        /** Says what happens in RabbitMQ, which gives these values another meaning. */
+        Spec differs(Values values, ApplyTo scope, String consequence, String remedy) {
+            return differs(new Difference(values, scope, Map.of(), new Advice(consequence, remedy)));
+        }
+
+        Spec differs(Difference difference) {
+            rabbitMq = rabbitMq.withDifference(difference);
             return this;
         }
 

@@ -26,7 +26,7 @@ public final class PolicyValidation {
     private static final int MAX_SUGGESTIONS = 5;
 
     private static final List<PolicyKey> MIRRORING = PolicyKey.matching(PolicyKey::isMirroring);
-    private static final List<PolicyKey> FEDERATION = sorted(key -> key.key().startsWith("federation-"));
+    private static final List<PolicyKey> FEDERATION = sorted(PolicyKey::isFederation);
     private static final List<PolicyKey> GENERAL = sorted(key -> !MIRRORING.contains(key) && !FEDERATION.contains(key));
 
     private PolicyValidation() {}

@@ -34,7 +34,8 @@ public final class RabbitMqPattern {
         return !(isAscii && toLatin1(name).equals(name)) && isIn(name) != matchesHere(name);
     }
 
-    private boolean matchesHere(String name) {
+    /** Returns whether the pattern matches in Leveret. */
+    public boolean matchesHere(String name) {
         return byCharacter != null && byCharacter.isIn(name);
     }
 
@@ -48,7 +49,7 @@ public final class RabbitMqPattern {
                 });
     }
 
-    private static String toLatin1(String text) {
+    static String toLatin1(String text) {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 

@@ -2,58 +2,205 @@ package io.leveret.system.bridges;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.GetResponse;
+import com.rabbitmq.client.MessageProperties;
+import io.leveret.model.RabbitMq;
+import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.OnSharedCluster;
 import io.leveret.system.harness.RabbitMqCluster;
+import io.leveret.testing.GeneratedFiles;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
-/** Imports exports into RabbitMQ, which must refuse or skip what {@code --for-rabbitmq} warns of, and take the rest. */
+/**
+ * Imports definitions into RabbitMQ, and records what it does with each of the {@link ExportCases}.
+ * {@code RabbitMqCompatibilityTest} compares the warnings of {@code --for-rabbitmq} with that record.
+ */
 @Tag("rabbitmq")
 @OnSharedCluster
 class RabbitMqExportIT {
-    private static final String SHOVEL = "'parameters':[{'component':'shovel','name':'s','value':"
-            + "{'src-uri':'amqp:///back','dest-uri':'amqp:///back','src-queue':'a','dest-queue':'b'%s}}]";
+    private static final Path VERDICTS =
+            BrokerCluster.HOME.resolve("shared-model/src/test/resources/rabbitmq-3.13.7-imports.txt");
+    private static final JsonMapper JSON = new JsonMapper();
+    private static final int THREADS = 6;
+    private static final int MESSAGES = 6;
+    private static final int REQUEUES = 3;
+
     private static final String POLICY =
             "'policies':[{'name':'p','pattern':'^q','apply-to':'classic_queues','definition':{%s}}]";
     private static final String QUEUE = "'queues':[{'name':'q','durable':true,'arguments':{%s}}]";
 
+    private static RabbitMqCluster rabbit;
+    private final AtomicInteger names = new AtomicInteger();
+    private Cluster leveret;
+
+    @BeforeAll
+    static void start(@TempDir Path files) throws Exception {
+        Files.writeString(
+                files.resolve("enabled_plugins"),
+                "[rabbitmq_management,rabbitmq_shovel,rabbitmq_federation,rabbitmq_consistent_hash_exchange].");
+        Files.writeString(files.resolve("rabbitmq.conf"), "");
+        rabbit = RabbitMqCluster.startFrom(files);
+    }
+
+    @BeforeEach
+    void findCluster() throws Exception {
+        leveret = Cluster.shared();
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        rabbit.close();
+    }
+
     @Test
-    void warningsMatchTheImport() throws Exception {
-        Cluster leveret = Cluster.shared();
-        try (RabbitMqCluster rabbit = RabbitMqCluster.startHere()) {
-            for (String section : List.of(
-                    POLICY.formatted("'inherit':true,'max-length':5"),
-                    POLICY.formatted("'target-group-size':0"),
-                    POLICY.formatted("'stream-filter-size-bytes':2"),
-                    SHOVEL.formatted(",'paused':true"),
-                    SHOVEL.formatted(",'src-consumer-name':'c'"),
-                    QUEUE.formatted("'x-dead-letter-strategy':'at-least-once'"),
-                    QUEUE.formatted("'x-delivery-limit':5,'x-delayed-retry-type':'disabled'"),
-                    "'exchanges':[{'name':'x','type':'x-consistent-hash'}]")) {
-                assertThat(transfer(leveret, rabbit, section, false))
-                        .as(section)
-                        .contains("refuses");
+    @Timeout(600)
+    void recordedVerdictsAreCurrent() throws Exception {
+        assumeTrue(
+                rabbit.get("/api/overview").path("rabbitmq_version").asString().equals(RabbitMq.VERSION));
+        List<Callable<String>> cases = new ArrayList<>();
+        ExportCases.ofDiscards()
+                .forEach(file -> cases.add(() -> isValidHere(file) ? line(compareLosses(file), file) : ""));
+        Stream.concat(ExportCases.ofKeys().stream(), ExportCases.ofObjects().stream())
+                .forEach(file -> cases.add(() -> isValidHere(file) ? line(importThere(file, nextName()), file) : ""));
+        String overLimit = ExportCases.ofLoweredLimit();
+        cases.add(() -> line(importThere(overLimit, nextName()), overLimit));
+        StringBuilder record =
+                new StringBuilder("# What RabbitMQ does with each file. Generated by RabbitMqExportIT.\n");
+        ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+        try {
+            for (Future<String> verdict : threads.invokeAll(cases)) {
+                record.append(verdict.get());
             }
+        } finally {
+            threads.shutdownNow();
+        }
+        GeneratedFiles.assertCurrent(VERDICTS, record.toString());
+        assertThat(ExportCases.ofObjects().stream().filter(file -> record.indexOf(file) < 0))
+                .as("files that Leveret refuses")
+                .isEmpty();
+    }
 
-            String keys = rabbit.canMirror() ? "'ha-mode':'all','max-length':5" : "'max-length':5";
-            String rest = "," + QUEUE.formatted("") + "," + SHOVEL.formatted("")
-                    + ",'bindings':[{'source':'amq.topic','destination':'q','destination_type':'queue'}]";
-            assertThat(transfer(leveret, rabbit, POLICY.formatted(keys) + rest, true))
-                    .isEmpty();
-            await().until(() -> rabbit.get("/api/queues/back/q").hasNonNull("policy"));
+    @Test
+    void warningsMatchTheImportOfARealExport() throws Exception {
+        for (String section : List.of(
+                POLICY.formatted("'inherit':'true','max-length':5"),
+                QUEUE.formatted("'x-dead-letter-strategy':'at-least-once'"),
+                QUEUE.formatted("'owner':null"))) {
+            assertThat(transfer(section, false)).as(section).contains("which stops the import");
+        }
 
-            String skipped = POLICY.formatted(keys + ",'dead-letter-strategy':'at-least-once'");
-            assertThat(transfer(leveret, rabbit, skipped + rest, true)).contains("skips the whole policy for classic");
-            await().until(() -> !rabbit.get("/api/queues/back/q").hasNonNull("policy"));
+        String keys = rabbit.canMirror() ? "'ha-mode':'all','max-length':5" : "'max-length':5";
+        String rest = "," + QUEUE.formatted("")
+                + ",'bindings':[{'source':'amq.topic','destination':'q','destination_type':'queue'}]";
+        assertThat(transfer(POLICY.formatted(keys) + rest, true)).isEmpty();
+        await().until(() -> rabbit.get("/api/queues/back/q").hasNonNull("policy"));
+
+        String skipped = POLICY.formatted(keys + ",'dead-letter-strategy':'at-least-once'");
+        assertThat(transfer(skipped + rest, true)).contains("skips the whole policy for classic");
+        await().until(() -> !rabbit.get("/api/queues/back/q").hasNonNull("policy"));
+    }
+
+    private String nextName() {
+        return "case" + names.getAndIncrement();
+    }
+
+    private boolean isValidHere(String file) throws Exception {
+        BrokerCluster.Answer response = leveret.api("POST", "/api/definitions?dry-run=true", file.replace("@", "case"));
+        assertThat(response.status()).as("%s: %s", file, response).isIn(200, 400);
+        return response.status() == 200;
+    }
+
+    private static String importThere(String file, String name) throws Exception {
+        String named = file.replace("@", name);
+        if (rabbit.api("POST", "/api/definitions", named).status() >= 300) {
+            return "refused";
+        }
+        JsonNode queue = JSON.readTree(named).path("queues").path(0);
+        if (queue.isMissingNode()) {
+            return "imported";
+        }
+        String path =
+                "/api/queues/" + encode(queue.path("vhost")) + "/" + encode(queue.path("name")) + "?disable_stats=true";
+        int status = rabbit.api("GET", path, "").status();
+        assertThat(status).as(file).isIn(200, 404);
+        return status == 200 ? "imported" : "skipped";
+    }
+
+    private static String encode(JsonNode name) {
+        return URLEncoder.encode(name.asString(), StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private static String line(String verdict, String file) {
+        return verdict + " " + file + "\n";
+    }
+
+    private String compareLosses(String file) throws Exception {
+        String name = nextName();
+        String verdict = importThere(file, name);
+        if (!verdict.equals("imported")) {
+            return verdict;
+        }
+        ObjectNode definitions = (ObjectNode) JSON.readTree(file.replace("@", name));
+        for (JsonNode step : List.of(definitions.deepCopy().without("queues"), definitions)) {
+            assertThat(leveret.api("POST", "/api/definitions", step.toString()).status())
+                    .isEqualTo(204);
+        }
+        int lostHere = countLosses(leveret, name);
+        leveret.api("DELETE", "/api/operator-policies/%2F/" + name, "");
+        return countLosses(rabbit, name) > lostHere ? "loses" : "keeps";
+    }
+
+    /** Publishes, requeues some messages, and returns how many confirmed ones are gone. */
+    private static int countLosses(BrokerCluster broker, String queue) throws Exception {
+        try (Connection connection = broker.connect(1)) {
+            Channel channel = connection.createChannel();
+            channel.confirmSelect();
+            int missing = 0;
+            for (int i = 0; i < MESSAGES; i++) {
+                channel.basicPublish("", queue, MessageProperties.PERSISTENT_BASIC, new byte[1]);
+                missing += channel.waitForConfirms(BrokerCluster.HANDSHAKE_MILLIS) ? 1 : 0;
+            }
+            for (int i = 0; i < REQUEUES; i++) {
+                GetResponse message = channel.basicGet(queue, false);
+                if (message != null) {
+                    channel.basicReject(message.getEnvelope().getDeliveryTag(), true);
+                }
+            }
+            while (channel.basicGet(queue, true) != null) {
+                missing--;
+            }
+            return missing;
         }
     }
 
     /** Exports a cluster that has these objects, imports the file into RabbitMQ, and returns the warnings. */
-    private static String transfer(Cluster leveret, RabbitMqCluster rabbit, String sections, boolean isAccepted)
-            throws Exception {
+    private String transfer(String sections, boolean isAccepted) throws Exception {
         leveret.api("PUT", "/api/vhosts/back", "{}");
         try {
             assertThat(leveret.api("POST", "/api/definitions/back", "{" + sections + "}")

@@ -56,7 +56,7 @@ public final class DefinitionVerbs {
                                         "Writes sorted, indented JSON for git, without clients' temporary queues and exchanges"),
                                 Option.flag(
                                         "--for-rabbitmq",
-                                        "Warns of the settings that RabbitMQ 3.13 refuses or ignores")),
+                                        "Warns of what RabbitMQ 3.13 refuses, skips or treats differently")),
                 Verb.of(
                                 "import_definitions",
                                 Group.DEFINITIONS,

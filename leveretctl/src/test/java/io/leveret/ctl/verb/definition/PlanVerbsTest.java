@@ -97,10 +97,11 @@ class PlanVerbsTest extends CtlTest {
     void goingBackNamesWhatRabbitMqLacks() {
         answers.put("POST /migration/back", "204");
         answers.put("GET /definitions", """
-                200 {"parameters":[],"exchanges":[],"policies":[{"name":"p","priority":0,"definition":{"inherit":true,"ha-mode":"all"}}],
+                200 {"parameters":[],"exchanges":[],"bindings":[],
+                "policies":[{"vhost":"/","name":"p","pattern":"","apply-to":"all","priority":0,"definition":{"inherit":true,"ha-mode":"all"}}],
                 "queues":[{"name":"q","durable":true,"auto_delete":false,"arguments":{"x-max-priority":1,"x-cache-ttl":1}}]}""");
         assertThat(List.of(run("export_definitions", "--for-rabbitmq", "-"), run("migrate", "back")))
                 .allSatisfy(run -> assertThat(run.err())
-                        .contains("'p': RabbitMQ 3.13.7 refuses inherit.", "ignores x-cache-ttl."));
+                        .contains("'p' in vhost '/': RabbitMQ 3.13.7 refuses inherit,", "ignores x-cache-ttl,"));
     }
 }

@@ -3,6 +3,7 @@ package io.leveret.node.bridge.federation;
 import io.leveret.model.ShortString;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.ParameterExtension;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.bridge.plan.AckMode;
 import io.leveret.node.bridge.plan.BrokerAddress;
@@ -49,10 +50,10 @@ public final class UpstreamReader {
             Map.entry("exchange", SHORT_TEXT),
             Map.entry("queue", SHORT_TEXT),
             Map.entry("consumer-tag", SHORT_TEXT),
-            Map.entry("ha-policy", TEXT),
+            Map.entry(ParameterExtension.HA_POLICY.key(), TEXT),
             Map.entry("trust-user-id", FLAG),
             Map.entry("bind-nowait", FLAG),
-            Map.entry("keep-origin", FLAG),
+            Map.entry(ParameterExtension.KEEP_ORIGIN.key(), FLAG),
             Map.entry("ack-mode", oneOf("on-confirm", "on-publish", "no-ack")),
             Map.entry("queue-type", oneOf(QueueType.keywords().toArray(String[]::new))),
             Map.entry("channel-use-mode", oneOf("multiple", "single")),

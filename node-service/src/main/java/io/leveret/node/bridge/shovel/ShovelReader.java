@@ -2,6 +2,7 @@ package io.leveret.node.bridge.shovel;
 
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.ParameterExtension;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.bridge.plan.AckMode;
 import io.leveret.node.bridge.plan.ApiAddress;
@@ -28,7 +29,7 @@ public final class ShovelReader {
     public static final String COMPONENT = ParameterDefinition.SHOVEL;
 
     /** The key that marks a shovel as paused by an operator. RabbitMQ has no such key. */
-    public static final String PAUSED = "paused";
+    public static final String PAUSED = ParameterExtension.PAUSED.key();
 
     private static final int DEFAULT_PREFETCH = 1000;
     private static final int MAX_PREFETCH = 65_535;
@@ -37,7 +38,7 @@ public final class ShovelReader {
     /** The protocol of an endpoint in this cluster. Only the vhost of its URI matters. */
     private static final String LOCAL = "local";
 
-    private static final String DEFINITIONS_URI_KEY = "src-definitions-uri";
+    private static final String DEFINITIONS_URI_KEY = ParameterExtension.SRC_DEFINITIONS_URI.key();
 
     /** Maps legacy key names to their current names. */
     private static final Map<String, String> LEGACY_KEYS = Map.of(
@@ -50,6 +51,7 @@ public final class ShovelReader {
     /** The keys that RabbitMQ 4 added. */
     private static final Set<String> RABBITMQ_4_KEYS = Set.of("src-consumer-name", "internal", "internal_owner");
 
+    /** The keys of RabbitMQ 3.13. Any other key belongs in {@link ParameterExtension}. */
     private static final Set<String> KNOWN_KEYS = Set.of(
             "src-protocol",
             "src-uri",
@@ -60,21 +62,17 @@ public final class ShovelReader {
             "src-consumer-args",
             "src-prefetch-count",
             "src-delete-after",
-            "src-predeclared",
-            DEFINITIONS_URI_KEY,
             "dest-protocol",
             "dest-uri",
             "dest-queue",
             "dest-queue-args",
-            "dest-predeclared",
             "dest-exchange",
             "dest-exchange-key",
             "dest-publish-properties",
             "dest-add-forward-headers",
             "dest-add-timestamp-header",
             "ack-mode",
-            "reconnect-delay",
-            PAUSED);
+            "reconnect-delay");
 
     private final ParameterDefinition parameter;
     private final Map<String, Object> values = new HashMap<>();
@@ -111,7 +109,8 @@ public final class ShovelReader {
         if (parameter.value() instanceof Map<?, ?> raw) {
             new TreeMap<>(raw).forEach((key, value) -> {
                 String name = LEGACY_KEYS.getOrDefault(String.valueOf(key), String.valueOf(key));
-                if (KNOWN_KEYS.contains(name) || RABBITMQ_4_KEYS.contains(name)) {
+                if (KNOWN_KEYS.contains(name)
+                        || ParameterExtension.of(COMPONENT, name).isPresent()) {
                     values.putIfAbsent(name, value);
                 } else {
                     errors.add("Key \"" + key + "\" is not known in " + parameter.name());
