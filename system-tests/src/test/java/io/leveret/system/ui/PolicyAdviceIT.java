@@ -65,7 +65,8 @@ class PolicyAdviceIT {
         try (Operator operator = new Operator(cluster)) {
             operator.logsIn();
             follow(operator, "Policy own does not mirror it. Add ha-mode there.", 2, "ha-mode", "all");
-            operator.reads("[aria-label=Done]", "own is saved", "set it to automatic");
+            operator.clicks("Save anyway");
+            operator.reads("[aria-label=Done]", "own is saved", "unsynchronised", "ha-sync-mode");
             follow(operator, "ha-sync-mode is manual", 3, "ha-sync-mode", "automatic");
             assertIntact();
             assertThat(queues.setting(QUEUE, "queue-mode")).isEqualTo("lazy");
@@ -123,6 +124,8 @@ class PolicyAdviceIT {
 
             operator.opens("/policies?in=%2F&retry=" + QUEUE);
             operator.clicks("Add policy");
+            // The queue keeps its strategy, which is at-most-once.
+            operator.clicks("Save anyway");
             operator.reads("[aria-label=Done]", "retry-orders is saved");
         }
         assertThat(queues.setting(QUEUE, "dead-letter-exchange")).isEqualTo("amq.fanout");

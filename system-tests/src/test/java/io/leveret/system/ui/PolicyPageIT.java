@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 @OnSharedCluster
 class PolicyPageIT {
     private static final String QUEUE = "ha.page";
+    private static final String CONFIRMATION = "[aria-label='Once more']";
 
     @Test
     void theStepsOfTheGuidesMirrorAQueueAndNoClickLosesSomething() throws Exception {
@@ -47,6 +48,8 @@ class PolicyPageIT {
         operator.enters("Pattern", "^ha\\.");
         operator.enters("Key 1", "ha-mode");
         operator.enters("Value 1", "all");
+        operator.enters("Key 2", "ha-sync-mode");
+        operator.enters("Value 2", "automatic");
         operator.reads("#policy-preview", "queue matches, it would apply to all");
         operator.clicks("Add policy");
         operator.reads("[aria-label=Done]", "ha-all is saved");
@@ -61,7 +64,7 @@ class PolicyPageIT {
         operator.enters("Key 1", "max-length");
         operator.enters("Value 1", "10");
         operator.clicks("Add operator policy");
-        operator.reads("button[value=confirm]", "risk messages of 1 queue");
+        operator.reads(CONFIRMATION, "Loses messages", "1 queue will drop its oldest");
 
         operator.opens("/policies?in=%2F&edit=ha-all");
         operator.enters("Pattern", "^other");
@@ -73,7 +76,7 @@ class PolicyPageIT {
     private static void deleteAndUndo(Operator operator, Cluster cluster) throws IOException {
         operator.opens("/policies?name=ha-all");
         operator.clicks("Delete");
-        operator.reads("main", "Delete policy ha-all?", "2 mirrors would be dropped", "1 queue loses ha-mode", QUEUE);
+        operator.reads("main", "Delete policy ha-all?", "Less protection", "ha-mode", QUEUE);
         operator.picture("policy-question");
         awaitMirrors(cluster, 2);
         operator.clicks("Delete policy, drop 2 mirrors");
@@ -97,7 +100,7 @@ class PolicyPageIT {
         operator.enters("Value 1", "lazy");
         operator.clicks("Add policy");
         operator.reads("button[autofocus]", "Keep the existing settings");
-        operator.reads("#policy-preview", "1 queue loses ha-mode, which came from 'ha-all'", "gains queue-mode");
+        operator.reads(CONFIRMATION, "Less protection", "'ha-all'", "gains queue-mode");
         operator.picture("policy-keep");
         operator.clicks("Keep the existing settings");
         operator.reads("[aria-label=Done]", "lazy is saved");

@@ -84,7 +84,10 @@ class PolicyPresetsIT {
     void theLimitRefusesPublishesAndSurvivesTheMirroringTasks() throws Exception {
         chooseTask("Limit the length", "limit");
         operator.enters("Value 1", String.valueOf(MESSAGES));
-        save("limit");
+        operator.clicks("Add policy");
+        // The queue is full already.
+        operator.clicks("Save anyway");
+        operator.reads("[aria-label=Done]", "limit is saved");
         queues.assertHolds(QUEUE, MESSAGES, 2);
 
         chooseTask("Two replicas", "two");

@@ -32,7 +32,8 @@ class PresetUpgradeIT {
                 operator.reads("#edit", "omits delivery-count-mode");
                 operator.clicks("Add policy");
                 // The preview of 1.2.0 warns of any delivery limit.
-                operator.clicks("Save, risk messages of 1 queue");
+                operator.reads("#edit", "1 queue may lose messages", "will also go to the dead-letter queue");
+                operator.clicks("Save anyway");
                 operator.reads("[aria-label=Done]", "retry-orders is saved");
 
                 queues.startFailingConsumer("orders");
