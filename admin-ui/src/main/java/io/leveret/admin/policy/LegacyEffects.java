@@ -33,9 +33,15 @@ final class LegacyEffects {
             list.add(Severity.INFO, preview.applied(), isDeletion ? "will lose this policy" : "will have this policy");
         } else {
             list.effects.addAll(preview.changes());
-            list.add(Severity.OUTAGE, countRefusing(preview.changes()), "may refuse publishes instead of dropping the oldest");
+            list.add(
+                    Severity.OUTAGE,
+                    countRefusing(preview.changes()),
+                    "may refuse publishes instead of dropping the oldest");
         }
-        list.add(Severity.OUTAGE, preview.blocked(), "will nack publishes, with fewer in-sync replicas than ha-min-in-sync");
+        list.add(
+                Severity.OUTAGE,
+                preview.blocked(),
+                "will nack publishes, with fewer in-sync replicas than ha-min-in-sync");
         list.add(Severity.LESS_PROTECTION, preview.lessSafe(), "will have fewer in-sync replicas");
         list.add(Severity.LESS_PROTECTION, preview.withoutMirror(), "will have no mirror");
         list.add(
@@ -71,7 +77,17 @@ final class LegacyEffects {
             String sentence = Formats.count(count, kind) + " " + predicate;
             // The predicate stands in for the code, so that a confirmation distinguishes these effects.
             effects.add(new SettingsChange(
-                    "", kind, predicate, count, List.of(), List.of(), severity.needsConfirmation(), sentence, null, severity, List.of()));
+                    "",
+                    kind,
+                    predicate,
+                    count,
+                    List.of(),
+                    List.of(),
+                    severity.needsConfirmation(),
+                    sentence,
+                    null,
+                    severity,
+                    List.of()));
         }
     }
 }

@@ -24,7 +24,8 @@ record PolicyConfirmation(String policy, ReplicaMoves moves, EffectList effects)
                 .map(effect -> effect.keys().toString())
                 .sorted()
                 .toList();
-        String json = Json.serialize(List.of(form.vhost(), form.name(), form.body(), draft.displacedKeys(), overridden));
+        String json =
+                Json.serialize(List.of(form.vhost(), form.name(), form.body(), draft.displacedKeys(), overridden));
         return new PolicyConfirmation(
                 DigestUtils.md5DigestAsHex(json.getBytes(StandardCharsets.UTF_8)), draft.moves(), draft.effects());
     }

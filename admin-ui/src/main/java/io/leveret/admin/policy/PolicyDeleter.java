@@ -70,7 +70,8 @@ final class PolicyDeleter {
                             verb + " " + target.describe() + "?",
                             List.of(summary),
                             preview == null ? List.of() : PreviewPanel.queues(preview, frame.cluster()),
-                            verb + " " + target.kind() + ReplicaMoves.of(preview).buttonSuffix(),
+                            verb + " " + target.kind()
+                                    + ReplicaMoves.of(preview).buttonSuffix(),
                             "/" + target.page())
                     .withEffects(effects);
         }
@@ -79,7 +80,7 @@ final class PolicyDeleter {
     void delete(Target target, Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
         PolicyView policy = queries.get(target.call(target.operations().get));
         Forecast forecast = Forecast.fetch(queries, target.call(target.operations().previewDeletion), true);
-        forecast.toConfirmation("Delete", target, "It sets " + formatDefinition(policy) + ".", frame)
+        forecast.toConfirmation("Delete", target, "The policy sets " + formatDefinition(policy) + ".", frame)
                 .requireConfirmed(fields);
         commands.apply(target.call(target.operations().delete));
         flashSuccess(target, "is deleted", forecast, flash);

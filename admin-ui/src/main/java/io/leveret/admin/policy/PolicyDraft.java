@@ -20,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param preview null if it has failed, so that the effects are unknown
  */
 record PolicyDraft(
-        PolicyForm form, boolean isPriorityChosen, Set<String> existing, @Nullable PolicyPreview preview, EffectList effects) {
+        PolicyForm form,
+        boolean isPriorityChosen,
+        Set<String> existing,
+        @Nullable PolicyPreview preview,
+        EffectList effects) {
 
     boolean isNew() {
         return !existing.contains(form.name());

@@ -57,7 +57,8 @@ public record PolicyForm(
 
     /** Creates an empty form with three blank rows, which is enough for a typical mirroring policy. */
     static PolicyForm empty(String vhost, String applyTo) {
-        return new PolicyForm(vhost, "", "", applyTo, DEFAULT_PRIORITY, List.of(blankRow(), blankRow(), blankRow()), List.of());
+        return new PolicyForm(
+                vhost, "", "", applyTo, DEFAULT_PRIORITY, List.of(blankRow(), blankRow(), blankRow()), List.of());
     }
 
     static String exactPattern(String name) {

@@ -42,7 +42,8 @@ public record PolicyHints(boolean isOperator, long dataNodes) {
     /** Says what it means that a task omits a key whose feature flag is disabled. */
     public String consequenceOfOmitting(PolicyKey key) {
         return switch (key) {
-            case INHERIT -> "Only one policy applies to a queue, so it must have all keys, including those for mirroring.";
+            case INHERIT ->
+                "Only one policy applies to a queue, so it must have all keys, including those for mirroring.";
             case DEAD_LETTER_REASONS -> "Expired messages, and those over a length limit, also become dead letters.";
             default -> "Restarting a consumer counts as a failed attempt for the messages that it holds.";
         };

@@ -10,7 +10,7 @@ import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 /** Reports a completed change of a policy. The notice is green only if the change has effects, all of them harmless. */
 final class PolicyNotice {
     /** The notice travels in a cookie. */
-    private static final int MAX_EFFECTS = 4;
+    private static final int MAX_EFFECTS = 3;
 
     private PolicyNotice() {}
 
@@ -19,8 +19,10 @@ final class PolicyNotice {
         boolean isWarning = effects.isUnknown()
                 || all.stream().anyMatch(effect -> effect.severity().isAtLeast(Severity.INEFFECTIVE));
         boolean isIdle = all.stream().allMatch(effect -> effect.has(Behaviour.POLICY_MATCHES_NOTHING));
-        List<SettingsChange> shown =
-                all.stream().limit(MAX_EFFECTS).map(PolicyNotice::withoutKeys).toList();
+        List<SettingsChange> shown = all.stream()
+                .limit(MAX_EFFECTS)
+                .map(PolicyNotice::withoutDetails)
+                .toList();
         flash.addFlashAttribute("done", effects.isEmpty() ? text + " No existing queue or exchange changes." : text);
         flash.addFlashAttribute("doneKind", isWarning ? "warn" : isIdle ? "plain" : "ok");
         flash.addFlashAttribute(
@@ -29,13 +31,13 @@ final class PolicyNotice {
         flash.addFlashAttribute("doneLink", historyLink);
     }
 
-    private static SettingsChange withoutKeys(SettingsChange effect) {
+    private static SettingsChange withoutDetails(SettingsChange effect) {
         return new SettingsChange(
                 effect.vhost(),
                 effect.kind(),
                 effect.effect(),
                 effect.count(),
-                effect.names(),
+                List.of(),
                 List.of(),
                 effect.isRisky(),
                 effect.sentence(),

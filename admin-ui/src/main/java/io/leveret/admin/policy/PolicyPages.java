@@ -53,6 +53,7 @@ class PolicyPages {
             PolicyRemedy.RAISE,
             PolicyRemedy.KEEP_EXCHANGE,
             PolicyRemedy.EXCLUDE,
+            PolicyRemedy.MIRROR_FIRST,
             PolicyRemedy.DROP_OLDEST);
 
     private static final TableList.Columns<PolicyRow> COLUMNS = new TableList.Columns<>(
@@ -226,6 +227,7 @@ class PolicyPages {
             case PolicyRemedy.RAISE -> form.add(PolicyKey.INHERIT + "=true").withPriority("");
             case PolicyRemedy.KEEP_EXCHANGE -> form.without(PolicyPreset.DEAD_LETTER_KEYS);
             case PolicyRemedy.DROP_OLDEST -> form.without(List.of(PolicyKey.OVERFLOW));
+            case PolicyRemedy.MIRROR_FIRST -> form.without(List.of(PolicyKey.HA_MIN_IN_SYNC));
             default -> form;
         };
     }
@@ -314,7 +316,8 @@ class PolicyPages {
         try {
             return PreviewPanel.of(previewer(path, model).preview(form), frame.cluster());
         } catch (BrokerRefusedException e) {
-            return PreviewPanel.note("No preview: " + ErrorMessages.inWords(e.error().reason()));
+            return PreviewPanel.note(
+                    "No preview: " + ErrorMessages.inWords(e.error().reason()));
         }
     }
 

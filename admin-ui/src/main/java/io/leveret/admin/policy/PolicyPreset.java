@@ -86,8 +86,7 @@ public enum PolicyPreset {
     PolicyForm applyTo(PolicyForm form, boolean exists) {
         boolean isNew = !form.hasKeys() || !exists;
         // The failover keys of a task that was chosen first must not outlive it.
-        boolean replacesMirroring =
-                isNew && form.has(PolicyKey.HA_MODE) && pairs.startsWith(PolicyKey.HA_MODE.key());
+        boolean replacesMirroring = isNew && form.has(PolicyKey.HA_MODE) && pairs.startsWith(PolicyKey.HA_MODE.key());
         PolicyForm result = (replacesMirroring ? form.without(FAILOVER_KEYS) : form).add(pairs);
         if (!form.hasKeys() && form.applyTo().equals("all")) {
             result = result.withApplyTo("queues");
@@ -109,7 +108,9 @@ public enum PolicyPreset {
 
     /** Returns the form with the dead-letter keys that it had before a task, and no others. */
     static PolicyForm keepDeadLettering(PolicyForm form, PolicyForm before) {
-        return form.without(DEAD_LETTER_KEYS.stream().filter(key -> !before.has(key)).toList())
+        return form.without(DEAD_LETTER_KEYS.stream()
+                        .filter(key -> !before.has(key))
+                        .toList())
                 .withValuesOf(before, DEAD_LETTER_KEYS);
     }
 }

@@ -1,6 +1,7 @@
 package io.leveret.admin.policy;
 
 import io.leveret.model.control.Behaviour;
+import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.SettingsChange;
 import io.leveret.model.definition.PolicyKey;
 import java.util.ArrayList;
@@ -17,6 +18,7 @@ public record PolicyRemedy(String action, String label, String explanation) {
     static final String RAISE = "raise";
     static final String KEEP_EXCHANGE = "keep-exchange";
     static final String EXCLUDE = "exclude";
+    static final String MIRROR_FIRST = "mirror-first";
     static final String DROP_OLDEST = "drop-oldest";
 
     /** More names would make the pattern unreadable, and could exceed its maximum length. */
@@ -44,25 +46,43 @@ public record PolicyRemedy(String action, String label, String explanation) {
                     "Sets inherit and a priority that is high enough, so that it adds to the other policies."));
         }
         List<SettingsChange> sideEffects = draft.sideEffects();
-        if (sideEffects.stream().flatMap(draft::overriddenKeys).anyMatch(PolicyKey.DEAD_LETTER_EXCHANGE::equals)) {
-            remedies.add(new PolicyRemedy(
-                    KEEP_EXCHANGE,
-                    "Keep their dead-letter exchange",
-                    "Removes the dead-letter keys, so that each queue keeps the exchange that it has, or has none."));
-        }
         // A queue can be in several effects, so the largest is only a lower bound.
         int largest = sideEffects.stream().mapToInt(SettingsChange::count).max().orElse(0);
         if (largest > 0 && largest <= MAX_EXCLUDED_QUEUES) {
             remedies.add(new PolicyRemedy(
                     EXCLUDE,
                     "Leave these queues out",
-                    "Changes the pattern to spare the queues with settings of their own: " + describeQueues(sideEffects) + "."));
+                    "Changes the pattern to spare the queues with settings of their own: " + describeQueues(sideEffects)
+                            + "."));
+        }
+        int withExchange = sideEffects.stream()
+                .filter(effect -> draft.overriddenKeys(effect).anyMatch(PolicyKey.DEAD_LETTER_EXCHANGE::equals))
+                .mapToInt(SettingsChange::count)
+                .max()
+                .orElse(0);
+        if (withExchange > 0) {
+            // It is the best choice only if it leaves no queue without an exchange.
+            PolicyPreview preview = draft.preview();
+            boolean allHaveOne = preview != null && withExchange >= preview.applied();
+            remedies.add(
+                    allHaveOne ? 0 : remedies.size(),
+                    new PolicyRemedy(
+                            KEEP_EXCHANGE,
+                            "Keep their dead-letter exchange",
+                            "Removes the dead-letter keys, so that each queue keeps the exchange that it has, or has none."));
         }
         if (sideEffects.stream().anyMatch(effect -> effect.has(Behaviour.REFUSES_PUBLISHES))) {
             remedies.add(new PolicyRemedy(
                     DROP_OLDEST,
                     "Drop the oldest instead",
                     "Removes overflow, so that a full queue drops its oldest messages unless it has its own rule."));
+        }
+        if (draft.form().has(PolicyKey.HA_MIN_IN_SYNC)
+                && draft.effects().effects().stream().anyMatch(effect -> effect.has(Behaviour.TOO_FEW_IN_SYNC))) {
+            remedies.add(new PolicyRemedy(
+                    MIRROR_FIRST,
+                    "Mirror first",
+                    "Removes ha-min-in-sync, so that publishing continues. Add it once the mirrors are in sync."));
         }
         return remedies;
     }

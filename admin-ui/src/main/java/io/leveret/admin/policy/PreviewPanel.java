@@ -27,8 +27,8 @@ public record PreviewPanel(List<Line> lines, @Nullable EffectList effects, List<
 
     static PreviewPanel of(PolicyDraft draft, ClusterState cluster) {
         PolicyPreview preview = draft.preview();
-        String note = draft.isPriorityChosen()
-                ? "It gets priority " + draft.form().priority() + ". Enter a priority to use another."
+        String note = draft.isPriorityChosen() && !draft.form().priority().equals(PolicyForm.DEFAULT_PRIORITY)
+                ? "It gets priority " + draft.form().priority() + ", so that it adds to the other policies."
                 : "";
         if (preview == null) {
             return new PreviewPanel(List.of(), draft.effects(), List.of(), note);
@@ -50,6 +50,29 @@ public record PreviewPanel(List<Line> lines, @Nullable EffectList effects, List<
         String suffix = preview.mirrorsAdded() > 0 ? ", after the new ones are in sync" : "";
         addCount(lines, preview.mirrorsDropped(), "mirror is dropped" + suffix, "mirrors are dropped" + suffix);
         return new PreviewPanel(lines, draft.effects(), queues(preview, cluster), note);
+    }
+
+    /** Returns the effects that the confirmation shows unfolded: all, if none of them needs confirmation. */
+    public @Nullable EffectList warnings() {
+        return effects == null || information() == null ? effects : select(effects, true);
+    }
+
+    /** Returns the effects that {@link #warnings} leaves out, or null if there are none. */
+    public @Nullable EffectList information() {
+        if (effects == null || effects.isPartial() || select(effects, true).isEmpty()) {
+            return null;
+        }
+        EffectList information = select(effects, false);
+        return information.isEmpty() ? null : information;
+    }
+
+    private static EffectList select(EffectList all, boolean needsConfirmation) {
+        return new EffectList(
+                all.effects().stream()
+                        .filter(effect -> effect.severity().needsConfirmation() == needsConfirmation)
+                        .toList(),
+                needsConfirmation ? 0 : all.omitted(),
+                "");
     }
 
     private static void addCount(List<Line> lines, int count, String singular, String plural) {

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
  */
 final class PriorityChooser {
     /** The literal start of an anchored pattern, without a last character that a quantifier makes optional. */
-    private static final Pattern LITERAL_START = Pattern.compile("\\^((?:(?:[\\w:/-]|\\\\\\p{Punct})(?![?*{])){0,255})");
+    private static final Pattern LITERAL_START =
+            Pattern.compile("\\^((?:(?:[\\w:/-]|\\\\\\p{Punct})(?![?*{])){0,255})");
 
     private PriorityChooser() {}
 

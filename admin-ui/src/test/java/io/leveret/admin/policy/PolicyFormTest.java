@@ -176,8 +176,10 @@ class PolicyFormTest {
         PolicyForm typed = form(row("max-length", "5"));
 
         assertThat(PolicyPreset.LIMIT.applyTo(typed, false).priority()).isEqualTo("7");
-        assertThat(PolicyPreset.LIMIT.applyTo(typed.withPriority("0"), true).priority()).isEqualTo("0");
-        assertThat(PolicyPreset.LIMIT.applyTo(typed.withPriority("0"), false).priority()).isEmpty();
+        assertThat(PolicyPreset.LIMIT.applyTo(typed.withPriority("0"), true).priority())
+                .isEqualTo("0");
+        assertThat(PolicyPreset.LIMIT.applyTo(typed.withPriority("0"), false).priority())
+                .isEmpty();
     }
 
     @Test
@@ -192,8 +194,10 @@ class PolicyFormTest {
         PolicyForm form = PolicyPreset.MIRROR_SAFE.applyTo(form(), false);
 
         assertThat(Files.readString(Path.of("..", "docs/operating/production-checklist.md")))
-                .contains(Json.serialize(form.without(List.of(PolicyKey.INHERIT)).body().get("definition")));
-        assertThat(PolicyPreset.MIRROR_COUNT.applyTo(form, false).has(PolicyKey.HA_MIN_IN_SYNC)).isFalse();
+                .contains(Json.serialize(
+                        form.without(List.of(PolicyKey.INHERIT)).body().get("definition")));
+        assertThat(PolicyPreset.MIRROR_COUNT.applyTo(form, false).has(PolicyKey.HA_MIN_IN_SYNC))
+                .isFalse();
     }
 
     @ParameterizedTest

@@ -32,8 +32,10 @@ class PriorityChooserTest {
 
     @Test
     void passesAnInheritingPolicyOnlyIfTheirKeysConflict() {
-        assertThat(choose(LIMIT, policy("other", Map.of("inherit", true, "max-length", 5), 5))).isEqualTo(6);
-        assertThat(choose(LIMIT, policy("other", Map.of("inherit", true, "ha-mode", "all"), 5))).isZero();
+        assertThat(choose(LIMIT, policy("other", Map.of("inherit", true, "max-length", 5), 5)))
+                .isEqualTo(6);
+        assertThat(choose(LIMIT, policy("other", Map.of("inherit", true, "ha-mode", "all"), 5)))
+                .isZero();
         assertThat(choose(LIMIT, policy("other", LIMIT, Integer.MAX_VALUE))).isEqualTo(Integer.MAX_VALUE);
     }
 
@@ -46,7 +48,8 @@ class PriorityChooserTest {
 
     @Test
     void doesNotRaiseAPolicyThatWouldDisplaceOthers() {
-        assertThat(choose(Map.of("max-length", 10), policy("other", MIRRORED, 5))).isZero();
+        assertThat(choose(Map.of("max-length", 10), policy("other", MIRRORED, 5)))
+                .isZero();
     }
 
     private static int choose(Map<String, Object> definition, PolicyView other) {

@@ -69,7 +69,11 @@ final class ExistingQueues implements AutoCloseable {
         this.cluster = cluster;
         policy("ha-all", ".*", 1, "'ha-mode':'all','ha-sync-mode':'automatic'");
         policy("ring", "ring-by-policy", 1, "'inherit':true,'max-length':" + RING_LENGTH);
-        policy("archive", "archived-by-policy", 1, "'inherit':true,'dead-letter-exchange':'','dead-letter-routing-key':'archive'");
+        policy(
+                "archive",
+                "archived-by-policy",
+                1,
+                "'inherit':true,'dead-letter-exchange':'','dead-letter-routing-key':'archive'");
         connection = cluster.connect(3);
         channel = connection.createChannel();
         channel.confirmSelect();
@@ -112,11 +116,12 @@ final class ExistingQueues implements AutoCloseable {
             assertDelivers(ARCHIVE, queue.archived());
         }
         // A message that waits for a dead-letter target is neither ready nor delivered.
-        await().atMost(PATIENCE).untilAsserted(() -> assertThat(cluster.get("/api/queues/%2F").values())
-                .filteredOn(queue -> !queue.path("name").asString().startsWith("amq."))
-                .allSatisfy(queue -> assertThat(queue.path("messages").asInt(-1))
-                        .as("messages in %s", queue.path("name"))
-                        .isZero()));
+        await().atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.get("/api/queues/%2F").values())
+                        .filteredOn(queue -> !queue.path("name").asString().startsWith("amq."))
+                        .allSatisfy(queue -> assertThat(queue.path("messages").asInt(-1))
+                                .as("messages in %s", queue.path("name"))
+                                .isZero()));
     }
 
     /** Publishes a message whose body and priority are one digit, and returns whether it is confirmed. */
@@ -134,9 +139,12 @@ final class ExistingQueues implements AutoCloseable {
     void assertDelivers(String queue, String expected) throws IOException {
         await().atMost(PATIENCE)
                 .pollDelay(Duration.ZERO)
-                .untilAsserted(() -> assertThat(channel.messageCount(queue)).as(queue).isEqualTo(expected.length()));
+                .untilAsserted(
+                        () -> assertThat(channel.messageCount(queue)).as(queue).isEqualTo(expected.length()));
         StringBuilder bodies = new StringBuilder();
-        for (GetResponse message = channel.basicGet(queue, true); message != null; message = channel.basicGet(queue, true)) {
+        for (GetResponse message = channel.basicGet(queue, true);
+                message != null;
+                message = channel.basicGet(queue, true)) {
             bodies.append(new String(message.getBody(), UTF_8));
         }
         assertThat(bodies.toString()).as(queue).isEqualTo(expected);

@@ -66,7 +66,7 @@ class PolicyAdviceIT {
             operator.logsIn();
             follow(operator, "Policy own does not mirror it. Add ha-mode there.", 2, "ha-mode", "all");
             operator.clicks("Save anyway");
-            operator.reads("[aria-label=Done]", "own is saved", "unsynchronised", "ha-sync-mode");
+            operator.reads("[aria-label=Done]", "own is saved", "without the backlog", "ha-sync-mode");
             follow(operator, "ha-sync-mode is manual", 3, "ha-sync-mode", "automatic");
             assertIntact();
             assertThat(queues.setting(QUEUE, "queue-mode")).isEqualTo("lazy");
@@ -98,6 +98,8 @@ class PolicyAdviceIT {
             operator.clicks("Mirror to all nodes");
             operator.reads("#edit", "Adds this policy's keys");
             operator.clicks("Add policy");
+            // The queue would nack publishes until a mirror has its backlog.
+            operator.clicks("Mirror first");
             operator.reads("[aria-label=Done]", "rest is saved");
 
             queues.assertHolds("unmatched", MirroredQueues.MESSAGES, 2);

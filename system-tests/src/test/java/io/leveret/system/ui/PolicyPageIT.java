@@ -100,7 +100,9 @@ class PolicyPageIT {
         operator.enters("Value 1", "lazy");
         operator.clicks("Add policy");
         operator.reads("button[autofocus]", "Keep the existing settings");
-        operator.reads(CONFIRMATION, "Less protection", "'ha-all'", "gains queue-mode");
+        operator.reads(CONFIRMATION, "Less protection", "'ha-all'");
+        operator.unfolds("Other effects");
+        operator.reads(CONFIRMATION, "gains queue-mode");
         operator.picture("policy-keep");
         operator.clicks("Keep the existing settings");
         operator.reads("[aria-label=Done]", "lazy is saved");

@@ -58,7 +58,11 @@ class PolicyTasksIT {
         cluster = Cluster.start(
                 "policy-tasks",
                 3,
-                Map.of("LEVERET_MQTT", "true", "LEVERET_MQTT_MAX_QOS0_BACKLOG", String.valueOf(ExistingQueues.RING_LENGTH)));
+                Map.of(
+                        "LEVERET_MQTT",
+                        "true",
+                        "LEVERET_MQTT_MAX_QOS0_BACKLOG",
+                        String.valueOf(ExistingQueues.RING_LENGTH)));
         operator = new Operator(cluster);
         operator.disablesScripts();
         operator.logsIn();
@@ -118,7 +122,8 @@ class PolicyTasksIT {
 
         cluster.awaitInSync(PLAIN, task == Task.MIRROR_COUNT ? 1 : 2);
         queues.assertUnchanged();
-        assertThat(cluster.get("/api/queues/%2F/" + PLAIN).path("policy").asString()).isEqualTo("task");
+        assertThat(cluster.get("/api/queues/%2F/" + PLAIN).path("policy").asString())
+                .isEqualTo("task");
         switch (task) {
             case RETRY -> assertRetries();
             case DEDUPLICATE -> assertDeduplicates();
@@ -137,7 +142,8 @@ class PolicyTasksIT {
         operator.clicks("Save anyway");
         operator.reads(".banner.warn" + NOTICE, "task is saved", "none of the");
         takePictures(Task.DEDUPLICATE, "ineffective");
-        assertThat(cluster.get("/api/policies/%2F/task").path("priority").asInt()).isZero();
+        assertThat(cluster.get("/api/policies/%2F/task").path("priority").asInt())
+                .isZero();
 
         operator.opens("/policies?in=%2F&edit=task");
         operator.enters("Pattern", ExistingQueues.PATTERN + ".");
@@ -191,6 +197,8 @@ class PolicyTasksIT {
     void retriesMayKeepTheExchangeOfALowerPolicy() throws Exception {
         choose(Task.RETRY, "archived-by-policy");
         operator.clicks("Add policy");
+        operator.reads(CONFIRMATION, "will discard expired messages");
+        takePictures(Task.RETRY, "lower-exchange");
         operator.clicks("Keep their dead-letter exchange");
         // The lower policy dead-letters at most once.
         operator.reads(CONFIRMATION + ":not(:has([value=keep-exchange]))", "Loses messages");
@@ -198,7 +206,8 @@ class PolicyTasksIT {
         operator.reads(NOTICE, "task is saved");
 
         queues.assertUnchanged();
-        assertThat(cluster.api("GET", "/api/queues/%2F/dead-letters", "").status()).isEqualTo(404);
+        assertThat(cluster.api("GET", "/api/queues/%2F/dead-letters", "").status())
+                .isEqualTo(404);
     }
 
     /** Chooses the task before it types the name and the pattern. */
@@ -223,14 +232,16 @@ class PolicyTasksIT {
 
     private boolean confirmsWithOneReplica() throws Exception {
         queues.policy("single", "plain", 100, "'inherit':true,'ha-mode':'exactly','ha-params':1");
-        await().until(() -> cluster.get("/api/queues/%2F/" + PLAIN).path("slave_nodes").isEmpty());
+        await().until(() ->
+                cluster.get("/api/queues/%2F/" + PLAIN).path("slave_nodes").isEmpty());
         return queues.publish(PLAIN, 0, "alone");
     }
 
     private void assertRetries() throws Exception {
         try (MirroredQueues consumers = new MirroredQueues(cluster)) {
             List<AtomicInteger> attempts = new ArrayList<>();
-            for (String queue : Stream.concat(UNLIMITED.stream(), Stream.of("ha.ring")).toList()) {
+            for (String queue :
+                    Stream.concat(UNLIMITED.stream(), Stream.of("ha.ring")).toList()) {
                 queues.publish(queue, 7, queue);
                 attempts.add(consumers.startFailingConsumer(queue));
             }
@@ -251,7 +262,9 @@ class PolicyTasksIT {
     private void assertRefusesTheSeventh() throws Exception {
         for (String queue : UNLIMITED) {
             for (int i = 1; i <= 7; i++) {
-                assertThat(queues.publish(queue, 0, "id" + i)).as("message %d to %s", i, queue).isEqualTo(i <= 6);
+                assertThat(queues.publish(queue, 0, "id" + i))
+                        .as("message %d to %s", i, queue)
+                        .isEqualTo(i <= 6);
             }
             queues.assertDelivers(queue, "000000");
         }

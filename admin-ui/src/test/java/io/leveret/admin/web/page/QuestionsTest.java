@@ -7,9 +7,9 @@ import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.fixture.WithoutBrowserTest;
 import io.leveret.model.control.QueueMoves;
 import io.leveret.model.control.RebalancePlan;
-import io.leveret.model.control.WhatIf;
 import io.leveret.model.control.SettingsChange;
 import io.leveret.model.control.Severity;
+import io.leveret.model.control.WhatIf;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
@@ -205,13 +205,24 @@ class QuestionsTest extends WithoutBrowserTest {
         previewFinds();
 
         assertThat(click(POLICY + "&add=RETRY").body()).contains("The task omits <code>dead-letter-reasons");
-        assertThat(click(POLICY + "&key2=delivery-limit&value2=5&create-queue=on&do=save").body())
+        assertThat(click(POLICY + "&key2=delivery-limit&value2=5&create-queue=on&do=save")
+                        .body())
                 .contains("needs your confirmation", "will also go to the dead-letter queue");
     }
 
     private static SettingsChange effect(String behaviour, Severity severity, int count) {
         return new SettingsChange(
-                "/", "queue", "changed", count, List.of(), List.of(), false, count + " queues change", behaviour, severity, List.of());
+                "/",
+                "queue",
+                "changed",
+                count,
+                List.of(),
+                List.of(),
+                false,
+                count + " queues change",
+                behaviour,
+                severity,
+                List.of());
     }
 
     private static void previewFinds(SettingsChange... effects) {
