@@ -20,7 +20,7 @@ final class DeletionEffects {
                     Wording.of("will be deleted with all its queues, exchanges, policies, parameters and permissions");
             effects.group(Effect.ofDeletion(Behaviour.VHOST_DELETED, SettingsChange.VHOST, wording.counting("connection")))
                     .add(change.vhost.value(), facts.countConnections(null, change.vhost));
-        } else {
+        } else if (change.changesExchanges) {
             EffectList.Group exchanges = effects.group(Effect.ofDeletion(
                     Behaviour.EXCHANGE_DELETED,
                     SettingsChange.EXCHANGE,

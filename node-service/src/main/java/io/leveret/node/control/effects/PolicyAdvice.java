@@ -59,7 +59,7 @@ final class PolicyAdvice {
                 .applyTo(change.before.image)
                 .image();
         Map<String, Integer> remaining =
-                countDisplaced(new VhostChange(change.before, new VhostState(inheriting, change.vhost)), policy.name());
+                countDisplaced(new VhostChange(change.before, inheriting), policy.name());
         return displaced.entrySet().stream()
                 .filter(entry -> remaining.getOrDefault(entry.getKey(), 0) < entry.getValue())
                 .map(Map.Entry::getKey)

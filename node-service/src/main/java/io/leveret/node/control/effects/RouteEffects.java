@@ -35,8 +35,8 @@ final class RouteEffects {
     RouteEffects(VhostChange change, List<ExchangeEffects.Settings> exchanges) {
         this.change = change;
         for (BindingDefinition binding : change.removedBindings) {
-            if (!hasEquivalent(change.after, binding)) {
-                cut.computeIfAbsent(binding.destination(), key -> describeRemoval(binding));
+            if (!cut.containsKey(binding.destination()) && !hasEquivalent(change.after, binding)) {
+                cut.put(binding.destination(), describeRemoval(binding));
             }
         }
         for (BindingDefinition binding : change.addedBindings) {
@@ -48,10 +48,8 @@ final class RouteEffects {
         }
         exchanges.forEach(this::compareAlternates);
         change.before.exchanges().forEach((name, exchange) -> {
-            String alternate = change.changesTopology && !change.after.exchanges().containsKey(name)
-                    ? change.before.alternateOf(exchange)
-                    : null;
-            if (alternate != null) {
+            String alternate = change.changesExchanges ? change.before.alternateOf(exchange) : null;
+            if (alternate != null && !change.after.exchanges().containsKey(name)) {
                 cut.putIfAbsent(exchange(alternate), describeDeletion(name));
             }
         });

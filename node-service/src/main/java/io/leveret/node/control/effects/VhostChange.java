@@ -19,29 +19,28 @@ final class VhostChange {
     final List<BindingDefinition> removedBindings = new ArrayList<>();
     final List<BindingDefinition> addedBindings = new ArrayList<>();
     final boolean changesPolicies;
+    final boolean changesExchanges;
 
     /** Whether a queue, an exchange or a binding differs. */
     final boolean changesTopology;
 
-    VhostChange(DefinitionsImage oldImage, DefinitionsImage newImage, VhostName vhost) {
-        this(new VhostState(oldImage, vhost), new VhostState(newImage, vhost));
-    }
-
-    VhostChange(VhostState before, VhostState after) {
+    VhostChange(VhostState before, DefinitionsImage image) {
         this.vhost = before.vhost;
         this.before = before;
-        this.after = after;
-        changesPolicies = !before.policies(false).equals(after.policies(false))
-                || !before.policies(true).equals(after.policies(true));
+        this.after = new VhostState(image, vhost, before);
+        changesPolicies = !before.hasPoliciesOf(image);
+        changesExchanges = !before.exchanges().equals(after.exchanges());
         if (!before.image.sharesBindingsWith(after.image) && after.image.vhost(vhost) != null) {
             before.exchanges().values().forEach(exchange -> compareBindings(exchange.name()));
-            after.exchanges().values().stream()
-                    .filter(exchange -> before.image.exchange(exchange.name()) == null)
-                    .forEach(exchange -> compareBindings(exchange.name()));
+            if (changesExchanges) {
+                after.exchanges().values().stream()
+                        .filter(exchange -> before.image.exchange(exchange.name()) == null)
+                        .forEach(exchange -> compareBindings(exchange.name()));
+            }
         }
         changesTopology = !removedBindings.isEmpty()
                 || !addedBindings.isEmpty()
-                || !before.exchanges().equals(after.exchanges())
+                || changesExchanges
                 || !before.image.queues(vhost).equals(after.image.queues(vhost))
                 || !before.image.internalQueues(vhost).equals(after.image.internalQueues(vhost));
     }

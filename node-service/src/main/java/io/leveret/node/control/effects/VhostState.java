@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One vhost in one version of the definitions. It resolves its queues once, on demand. Not thread-safe. */
@@ -22,6 +23,9 @@ final class VhostState {
     final DefinitionsImage image;
     final VhostName vhost;
 
+    private final Map<String, ExchangeDefinition> exchanges;
+    private final boolean hasExchangeKeys;
+    private final @Nullable VhostState withSamePolicies;
     private @Nullable PolicyMatcher matcher;
     private @Nullable Map<String, ResolvedQueue> queues;
     private final Map<Boolean, PolicyUsages> usages = new HashMap<>();
@@ -39,8 +43,22 @@ final class VhostState {
     private record Shape(QueueType type, boolean isExclusive, Map<String, Object> arguments, @Nullable String policy) {}
 
     VhostState(DefinitionsImage image, VhostName vhost) {
+        this(image, vhost, null);
+    }
+
+    /** @param previous an earlier state, whose resolved queues are reused if the policies are the same */
+    VhostState(DefinitionsImage image, VhostName vhost, @Nullable VhostState previous) {
         this.image = image;
         this.vhost = vhost;
+        this.exchanges = image.exchanges(vhost);
+        this.hasExchangeKeys = Stream.of(image.policies(vhost), image.operatorPolicies(vhost))
+                .flatMap(policies -> policies.values().stream())
+                .anyMatch(policy -> PolicyScope.hasKeyForExchanges(policy.definition()));
+        this.withSamePolicies = previous != null && previous.hasPoliciesOf(image) ? previous : null;
+    }
+
+    boolean hasPoliciesOf(DefinitionsImage other) {
+        return policies(false).equals(other.policies(vhost)) && policies(true).equals(other.operatorPolicies(vhost));
     }
 
     PolicyMatcher matcher() {
@@ -55,7 +73,7 @@ final class VhostState {
     }
 
     Map<String, ExchangeDefinition> exchanges() {
-        return image.exchanges(vhost);
+        return exchanges;
     }
 
     /** Returns how the policies, or the operator policies, compete for the queues. */
@@ -76,7 +94,11 @@ final class VhostState {
     Map<String, ResolvedQueue> queues() {
         if (queues == null) {
             Map<String, ResolvedQueue> resolved = new LinkedHashMap<>();
-            image.allQueues(vhost).forEach((name, queue) -> resolved.put(name, resolve(queue)));
+            Map<String, ResolvedQueue> known = withSamePolicies == null ? Map.of() : withSamePolicies.queues();
+            image.allQueues(vhost).forEach((name, queue) -> {
+                ResolvedQueue old = known.get(name);
+                resolved.put(name, old != null && old.definition.equals(queue) ? old : resolve(queue));
+            });
             queues = resolved;
         }
         return queues;
@@ -100,12 +122,12 @@ final class VhostState {
     }
 
     EffectivePolicy policyOf(ExchangeDefinition exchange) {
-        return matcher().forExchange(exchange.name().value());
+        return hasExchangeKeys ? matcher().forExchange(exchange.name().value()) : EffectivePolicy.NONE;
     }
 
     @Nullable
     String alternateOf(ExchangeDefinition exchange) {
-        return exchange.name().value().isEmpty()
+        return exchange.name().value().isEmpty() || (!hasExchangeKeys && exchange.arguments().isEmpty())
                 ? null
                 : ResolvedSettings.of(exchange, policyOf(exchange).definition()).string(PolicyKey.ALTERNATE_EXCHANGE);
     }

@@ -129,7 +129,8 @@ final class Scenario implements LiveFacts {
 
     @Override
     public Statistics statistics(VhostName vhost, List<String> queues) {
-        return (queue, measure) -> silentQueues.contains(queue) || !queues.contains(queue)
+        Set<String> requested = Set.copyOf(queues);
+        return (queue, measure) -> silentQueues.contains(queue) || !requested.contains(queue)
                 ? null
                 : statistics.getOrDefault(queue, Map.of()).getOrDefault(measure, 0L);
     }

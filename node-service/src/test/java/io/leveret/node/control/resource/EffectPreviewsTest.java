@@ -1,0 +1,179 @@
+package io.leveret.node.control.resource;
+
+import static io.leveret.node.server.ControlFixture.expect;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import io.leveret.node.server.ControlFixture;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Tests the entry points that return effects, with the live facts of a node. */
+class EffectPreviewsTest {
+    private static final String PREVIEWS = "/deletion-previews";
+
+    @TempDir
+    static Path directory;
+
+    private static ControlFixture node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = new ControlFixture(directory);
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        node.close();
+    }
+
+    @Test
+    void aPolicyHasTheSameEffectsInAPreviewAnImportAndAPlan() {
+        put("/vhosts/same", "");
+        put("/queues/same/ring", "'durable':true,'arguments':{'x-max-length':3}");
+        put("/queues/same/plain", "'durable':true");
+        String policy = "'vhost':'same','name':'p','pattern':'.*','apply-to':'queues','definition':"
+                + "{'max-length':5,'overflow':'reject-publish','ha-mode':'all','ha-min-in-sync':2}";
+        String file = "'policies':[{" + policy + "}]";
+
+        JsonNode effects = read("POST", "/policies/preview", policy).path("changes");
+
+        assertThat(effects.findValuesAsString("behaviour"))
+                .startsWith("refuses_publishes", "too_few_in_sync")
+                .contains("refuses_when_full", "more_replicas");
+        assertThat(read("POST", "/definitions-plan/same", file).path("effects")).isEqualTo(effects);
+        assertThat(read("POST", "/definitions/same?dry-run=true", file).path("effects")).isEqualTo(effects);
+        assertThat(read("POST", "/definitions/same?report=true", file).path("effects")).isEqualTo(effects);
+    }
+
+    @Test
+    void deletingADeadLetterExchangeHasTheSameEffectsAsPruningIt() {
+        put("/vhosts/prune", "");
+        put("/exchanges/prune/failures", "'type':'fanout','durable':true");
+        put("/queues/prune/failed", "'durable':true");
+        expect(201, ask("POST", "/bindings/prune/e/failures/q/failed", ""));
+        put("/queues/prune/jobs.a", "'durable':true");
+        put("/queues/prune/jobs.b", "'durable':true");
+        put("/policies/prune/jobs", "'pattern':'^jobs','definition':{'dead-letter-exchange':'failures'}");
+        String file = "'exchanges':[],'bindings':[],'queues':[{'name':'failed','durable':true}]";
+
+        JsonNode effects = preview("/exchanges/prune/failures");
+
+        assertThat(effects.findValuesAsString("sentence"))
+                .containsExactly(
+                        "2 queues will lose the dead-letter queue for rejected and expired messages,"
+                                + " because exchange 'failures' does not exist",
+                        "1 queue will lose its only route, because exchange 'failures' is deleted",
+                        "1 exchange will be deleted, so publishing there will fail");
+        assertThat(read("POST", "/definitions-plan/prune?prune=exchanges,bindings", file).path("effects"))
+                .isEqualTo(effects);
+        assertThat(preview("/bindings/prune/e/failures/q/failed/~").findValuesAsString("behaviour"))
+                .containsExactly("dead_letters_lost", "only_route_lost");
+        expect(200, node.get("/exchanges/prune/failures"));
+    }
+
+    @Test
+    void countsMessagesConsumersAndConnections() throws Exception {
+        put("/vhosts/live", "");
+        addUser("app", "live", ".*");
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setPort(node.amqpPort);
+        factory.setUsername("app");
+        factory.setPassword("secret");
+        factory.setVirtualHost("live");
+        try (Connection connection = factory.newConnection()) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("q", true, false, false, Map.of());
+            channel.basicConsume("q", false, (tag, delivery) -> {}, tag -> {});
+            channel.confirmSelect();
+            channel.basicPublish("", "q", null, new byte[1]);
+            channel.waitForConfirmsOrDie(60_000);
+
+            assertThat(preview("/queues/live/q").findValuesAsString("sentence"))
+                    .containsExactly(
+                            "1 queue with 1 message will be deleted",
+                            "1 queue with 1 consumer will be deleted, which cancels every consumer");
+            for (String path : List.of("/vhosts/live", "/users/app", "/permissions/live/app")) {
+                assertThat(preview(path).toString()).contains("with 1 connection");
+            }
+        }
+    }
+
+    @Test
+    void previewsTheDeletionOfSettings() {
+        put("/vhosts/settings", "");
+        addUser("limited", "settings", ".*");
+        put("/topic-permissions/settings/limited", "'exchange':'amq.topic','write':'^a','read':'^a'");
+        put("/user-limits/limited/max-channels", "'value':5");
+        put("/vhost-limits/settings/max-queues", "'value':5");
+
+        Map.of(
+                        "/topic-permissions/settings/limited", "topics_unrestricted",
+                        "/topic-permissions/settings/limited/amq.topic", "topics_unrestricted",
+                        "/user-limits/limited/max-channels", "limit_raised",
+                        "/vhost-limits/settings/max-queues", "limit_raised",
+                        "/parameters/vhost-limits/settings/limits", "limit_raised")
+                .forEach((path, behaviour) -> assertThat(preview(path).findValuesAsString("behaviour"))
+                        .as(path)
+                        .containsExactly(behaviour));
+    }
+
+    @Test
+    void isRefusedLikeTheDeletion() {
+        put("/vhosts/guarded", "");
+        addUser("reader", "guarded", "^$");
+        put("/queues/guarded/q", "");
+        put("/exchanges/guarded/x", "'type':'fanout'");
+        expect(201, ask("POST", "/bindings/guarded/e/x/q/q", ""));
+
+        for (String path : List.of(
+                "/queues/guarded/q",
+                "/queues/guarded/missing",
+                "/exchanges/guarded/x",
+                "/bindings/guarded/e/x/q/q/~",
+                "/users/missing",
+                "/vhosts/missing")) {
+            assertThat(node.ask("GET", PREVIEWS + path, "", "reader").status())
+                    .as(path)
+                    .isGreaterThanOrEqualTo(400)
+                    .isEqualTo(node.ask("DELETE", path, "", "reader").status());
+        }
+        assertThat(node.get(PREVIEWS + "/exchanges/guarded/amq.topic").status())
+                .isEqualTo(ask("DELETE", "/exchanges/guarded/amq.topic", "").status());
+    }
+
+    private static void addUser(String name, String vhost, String pattern) {
+        put("/users/" + name, "'password':'secret','tags':'management'");
+        put("/permissions/" + vhost + "/" + name, "'configure':'%1$s','write':'%1$s','read':'%1$s'".formatted(pattern));
+    }
+
+    private static JsonNode preview(String path) {
+        ControlFixture.Reply reply = node.get(PREVIEWS + path);
+        expect(200, reply);
+        return JsonMapper.shared().readTree(reply.body()).path("effects");
+    }
+
+    private static void put(String path, String fields) {
+        ControlFixture.Reply reply = ask("PUT", path, fields);
+        assertThat(reply.status()).as(reply.body()).isIn(201, 204);
+    }
+
+    private static JsonNode read(String method, String path, String fields) {
+        ControlFixture.Reply reply = ask(method, path, fields);
+        expect(200, reply);
+        return JsonMapper.shared().readTree(reply.body());
+    }
+
+    private static ControlFixture.Reply ask(String method, String path, String fields) {
+        return node.ask(method, path, "{" + fields.replace('\'', '"') + "}");
+    }
+}
