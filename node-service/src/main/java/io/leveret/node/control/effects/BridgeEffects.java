@@ -75,7 +75,12 @@ final class BridgeEffects {
         oldPlans.forEach((task, old) -> {
             BridgePlan next = newPlans.get(task);
             if (next == null) {
-                add(Behaviour.BRIDGE_STOPPED, old, "will stop moving messages");
+                boolean dropsBacklog = old.source().spec() instanceof SourceSpec.FederatedExchange source
+                        && source.isDeletedWithBridge();
+                add(
+                        Behaviour.BRIDGE_STOPPED,
+                        old,
+                        "will stop moving messages" + (dropsBacklog ? ", and delete those that wait at the source" : ""));
             } else if (!reportLostEnd(next) && !next.isCompatibleWith(old)) {
                 add(Behaviour.BRIDGE_CHANGED, next, "will restart with other settings");
             }

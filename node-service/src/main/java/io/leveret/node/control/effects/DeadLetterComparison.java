@@ -120,6 +120,16 @@ final class DeadLetterComparison {
                 "will discard ",
                 " instead of dead-lettering them",
                 after.target == null ? KEYS : ROUTE_KEYS);
+        if (before.profile.settings.mayRefusePublishes()
+                && before.delivers(QueueProfile.MAXLEN)
+                && after.profile.isLimited()
+                && !after.profile.possibleReasons.contains(QueueProfile.MAXLEN)) {
+            findings.add(Finding.of(
+                            Behaviour.DEAD_LETTERS_LOST,
+                            "will no longer dead-letter refused publishes",
+                            Set.of(PolicyKey.OVERFLOW))
+                    .withReasons(List.of(QueueProfile.MAXLEN)));
+        }
         if (!after.deadEnd.isEmpty()) {
             addDeadEnd(
                     Behaviour.DEAD_LETTERS_LOST,
@@ -179,7 +189,7 @@ final class DeadLetterComparison {
         } else if (after.target != null && before.isAtLeastOnce() && !after.isAtLeastOnce()) {
             findings.add(Finding.of(
                     Behaviour.DEAD_LETTERS_AT_MOST_ONCE,
-                    "will drop a dead letter if its target is unavailable",
+                    "will drop a dead letter if its target is missing or full",
                     STRATEGY_KEYS));
         }
     }

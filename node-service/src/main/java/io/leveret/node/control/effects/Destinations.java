@@ -31,15 +31,20 @@ final class Destinations {
     private static final int MAX_VISITED_EXCHANGES = 1_000;
 
     private final VhostState state;
+    private final VhostState previous;
     private final String plannedExchange;
     private final Map<String, Optional<Exchange>> exchanges = new HashMap<>();
     private final Map<String, Reach> byExchange = new HashMap<>();
     private final Map<String, Reach> byKeylessExchange = new HashMap<>();
     private final Map<DeadLetterTarget, Reach> byTarget = new HashMap<>();
 
-    /** @param plannedExchange an exchange that the caller will create and bind unless it has bindings; may be empty */
-    Destinations(VhostState state, String plannedExchange) {
+    /**
+     * @param previous the state before the change, which shows whether the change deletes a missing target
+     * @param plannedExchange an exchange that the caller will create and bind unless it has bindings; may be empty
+     */
+    Destinations(VhostState state, VhostState previous, String plannedExchange) {
         this.state = state;
+        this.previous = previous;
         this.plannedExchange = plannedExchange;
     }
 
@@ -96,14 +101,21 @@ final class Destinations {
         if (!reach.isEmpty()) {
             return "dead letters return to the queue that they left";
         }
+        String key = target.routingKey();
         return target.exchange().isEmpty()
-                ? "queue '" + target.routingKey() + "' does not exist"
+                ? "queue '" + key + "' " + describeAbsence(previous.queues().containsKey(key))
                 : describeDeadEnd(target.exchange());
     }
 
     String describeDeadEnd(String exchange) {
         return "exchange '" + exchange + "' "
-                + (state.exchanges().containsKey(exchange) ? "has no matching binding to a queue" : "does not exist");
+                + (state.exchanges().containsKey(exchange)
+                        ? "has no matching binding to a queue"
+                        : describeAbsence(previous.exchanges().containsKey(exchange)));
+    }
+
+    private static String describeAbsence(boolean existed) {
+        return existed ? "is deleted" : "does not exist";
     }
 
     private Reach route(DeadLetterTarget target) {

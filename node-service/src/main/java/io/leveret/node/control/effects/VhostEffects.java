@@ -22,9 +22,9 @@ final class VhostEffects {
         }
         List<ExchangeEffects.Settings> settings = ExchangeEffects.resolve(change);
         RouteEffects routes = new RouteEffects(change, settings);
-        Destinations destinations = new Destinations(change.after, plannedExchange);
+        Destinations destinations = new Destinations(change.after, change.before, plannedExchange);
         Destinations oldDestinations = change.changesTopology || routes.hasChanges() || !plannedExchange.isEmpty()
-                ? new Destinations(change.before, "")
+                ? new Destinations(change.before, change.before, "")
                 : destinations;
         queues.compare(change, oldDestinations, destinations);
         exchanges.compare(settings, oldDestinations, destinations);

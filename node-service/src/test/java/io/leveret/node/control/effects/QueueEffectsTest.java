@@ -78,6 +78,7 @@ class QueueEffectsTest {
             'delayed-retry-type':'disabled','delivery-limit':1 | 'delayed-retry-type':'disabled' | allows_more_deliveries
             | 'dead-letter-exchange':'amq.topic' | dead_letters_kept[rejected,expired]
             'dead-letter-exchange':'amq.topic' | | dead_letters_lost[rejected,expired]
+            'dead-letter-exchange':'amq.topic','max-length':1,'overflow':'reject-publish-dlx' | 'dead-letter-exchange':'amq.topic','max-length':1,'overflow':'reject-publish' | dead_letters_lost[maxlen]
             'dead-letter-exchange':'missing' | | dead_lettering_stopped
             'dead-letter-exchange':'missing' | 'dead-letter-exchange':'missing','message-ttl':5 | expires_messages
             'dead-letter-exchange':'amq.topic' | 'dead-letter-exchange':'amq.topic','dead-letter-reasons':['rejected'] | dead_letters_lost[expired]

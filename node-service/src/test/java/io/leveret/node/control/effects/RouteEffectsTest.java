@@ -5,6 +5,7 @@ import static io.leveret.node.control.effects.Scenario.codes;
 import static io.leveret.node.control.effects.Scenario.exchange;
 import static io.leveret.node.control.effects.Scenario.parse;
 import static io.leveret.node.control.effects.Scenario.policy;
+import static io.leveret.node.control.effects.Scenario.queue;
 import static io.leveret.node.control.effects.Scenario.sentences;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,8 +15,10 @@ import io.leveret.model.VhostName;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.SettingsChange;
 import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.VhostDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.DelayQueue;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,7 +87,7 @@ class RouteEffectsTest {
 
         assertThat(sentences(delete("x.rest")))
                 .first()
-                .isEqualTo("1 exchange will have no queue for unroutable messages, because exchange 'x.rest' does not exist");
+                .isEqualTo("1 exchange will have no queue for unroutable messages, because exchange 'x.rest' is deleted");
         assertThat(codes(scenario.apply(new DefinitionChange.DeletePolicy(VHOST, "alternate"))))
                 .isEqualTo("alternate_removed");
     }
@@ -114,6 +117,17 @@ class RouteEffectsTest {
                                 + " parameters and permissions",
                         "2 queues with at least 2 consumers will be deleted, which cancels every consumer",
                         "1 queue without messages or consumers will be deleted");
+    }
+
+    @Test
+    void aDelayedMessageExchangeTakesItsMessagesAlong() {
+        String delayQueue = QueueKind.DELAY_PREFIX + "x.later";
+        scenario.apply(
+                queue(delayQueue, "'x-queue-type':'quorum'"),
+                exchange("x.later", DelayQueue.TYPE, false, "'x-delayed-type':'direct'"));
+        scenario.statistics.put(delayQueue, Map.of(QueueMeasure.MESSAGES, 7L));
+
+        assertThat(sentences(delete("x.later"))).startsWith("1 queue with 7 messages will be deleted");
     }
 
     @Test

@@ -64,18 +64,19 @@ class EffectPreviewsTest {
         put("/queues/prune/jobs.a", "'durable':true");
         put("/queues/prune/jobs.b", "'durable':true");
         put("/policies/prune/jobs", "'pattern':'^jobs','definition':{'dead-letter-exchange':'failures'}");
-        String file = "'exchanges':[],'bindings':[],'queues':[{'name':'failed','durable':true}]";
+        String file = "'exchanges':[],'bindings':[],'queues':[{'name':'failed','durable':true},"
+                + "{'name':'jobs.a','durable':true},{'name':'jobs.b','durable':true}]";
 
         JsonNode effects = preview("/exchanges/prune/failures");
 
         assertThat(effects.findValuesAsString("sentence"))
                 .containsExactly(
                         "2 queues will lose the dead-letter queue for rejected and expired messages,"
-                                + " because exchange 'failures' does not exist",
+                                + " because exchange 'failures' is deleted",
                         "1 queue will lose its only route, because exchange 'failures' is deleted",
                         "1 exchange will be deleted, so publishing there will fail");
-        assertThat(read("POST", "/definitions-plan/prune?prune=exchanges,bindings", file).path("effects"))
-                .isEqualTo(effects);
+        JsonNode plan = read("POST", "/definitions-plan/prune?prune=exchanges,bindings", file);
+        assertThat(plan.path("effects")).as("%s", plan).isEqualTo(effects);
         assertThat(preview("/bindings/prune/e/failures/q/failed/~").findValuesAsString("behaviour"))
                 .containsExactly("dead_letters_lost", "only_route_lost");
         expect(200, node.get("/exchanges/prune/failures"));
