@@ -27,7 +27,8 @@ class BehaviourTableTest {
                                 behaviour.code(), behaviour.severity().code(), behaviour.kinds(), behaviour.meaning()))
                 .collect(Collectors.joining());
 
-        GeneratedFiles.assertCurrent(PAGE, page.substring(0, start) + rows + page.substring(page.indexOf("\n## ", start)));
+        GeneratedFiles.assertCurrent(
+                PAGE, page.substring(0, start) + rows + page.substring(page.indexOf("\n## ", start)));
     }
 
     @Test

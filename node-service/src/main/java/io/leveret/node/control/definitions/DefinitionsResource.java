@@ -153,9 +153,7 @@ public final class DefinitionsResource {
             Await.result(resources.requireWritable().whenPropagated());
         }
         ImportReport report = plan.report();
-        return (includeReport
-                        ? HandlerResponse.ok(report.withEffects(effects))
-                        : HandlerResponse.noContent())
+        return (includeReport ? HandlerResponse.ok(report.withEffects(effects)) : HandlerResponse.noContent())
                 .withAuditNote("Objects: " + report.summary() + ".")
                 .asNoOpIf(plan.changeCount() == 0);
     }

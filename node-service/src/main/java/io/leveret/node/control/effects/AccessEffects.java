@@ -40,7 +40,8 @@ final class AccessEffects {
             UserDefinition user = after.user(name);
             if (user == null) {
                 Wording wording = Wording.of("will be deleted, and can no longer log in");
-                effects.group(Effect.ofDeletion(Behaviour.LOGIN_LOST, SettingsChange.USER, wording.counting(CONNECTION)))
+                effects.group(Effect.ofDeletion(
+                                Behaviour.LOGIN_LOST, SettingsChange.USER, wording.counting(CONNECTION)))
                         .add(name.value(), facts.countConnections(name, null));
                 return;
             }
@@ -58,16 +59,27 @@ final class AccessEffects {
             return;
         }
         if (user.passwordHash().isEmpty()) {
-            addUser(effects, Behaviour.LOGIN_LOST, "will have no password, and can no longer log in with one", user.name(), null);
+            addUser(
+                    effects,
+                    Behaviour.LOGIN_LOST,
+                    "will have no password, and can no longer log in with one",
+                    user.name(),
+                    null);
         } else {
-            addUser(effects, Behaviour.PASSWORD_CHANGED, "will get another password hash, so the old password may stop working", user.name(), null);
+            addUser(
+                    effects,
+                    Behaviour.PASSWORD_CHANGED,
+                    "will get another password hash, so the old password may stop working",
+                    user.name(),
+                    null);
         }
     }
 
     private void addUser(
             EffectList effects, Behaviour behaviour, String predicate, UserName user, @Nullable VhostName vhost) {
         boolean isOutage = behaviour.severity() == Severity.OUTAGE;
-        effects.group(Effect.of(behaviour, SettingsChange.USER, Wording.of(predicate).counting(CONNECTION)))
+        effects.group(Effect.of(
+                        behaviour, SettingsChange.USER, Wording.of(predicate).counting(CONNECTION)))
                 .add(user.value(), isOutage ? facts.countConnections(user, vhost) : Long.valueOf(0));
     }
 
@@ -81,7 +93,9 @@ final class AccessEffects {
                 .toList();
         if (!tags.isEmpty()) {
             Wording wording = Wording.of(verb + (tags.size() == 1 ? " the tag " : " the tags ") + Wording.list(tags));
-            effects.add(Effect.of(behaviour, SettingsChange.USER, wording), with.name().value());
+            effects.add(
+                    Effect.of(behaviour, SettingsChange.USER, wording),
+                    with.name().value());
         }
     }
 
@@ -143,9 +157,19 @@ final class AccessEffects {
                 .filter(loss -> !loss.isEmpty())
                 .toList();
         if (losses.isEmpty()) {
-            addUser(effects, Behaviour.PERMISSION_CHANGED, "will get other permissions, and lose none on an existing queue or exchange", old.user(), vhost);
+            addUser(
+                    effects,
+                    Behaviour.PERMISSION_CHANGED,
+                    "will get other permissions, and lose none on an existing queue or exchange",
+                    old.user(),
+                    vhost);
         } else {
-            addUser(effects, Behaviour.PERMISSION_LOST, "can no longer " + String.join(", or ", losses), old.user(), vhost);
+            addUser(
+                    effects,
+                    Behaviour.PERMISSION_LOST,
+                    "can no longer " + String.join(", or ", losses),
+                    old.user(),
+                    vhost);
         }
     }
 
@@ -154,9 +178,11 @@ final class AccessEffects {
         if (oldPattern.equals(newPattern)) {
             return "";
         }
-        List<String> names = Stream.concat(after.queues(vhost).keySet().stream(), after.exchanges(vhost).keySet().stream())
+        List<String> names = Stream.concat(
+                        after.queues(vhost).keySet().stream(), after.exchanges(vhost).keySet().stream())
                 .map(AccessCheck::resourceName)
-                .filter(Permissions.matcher(oldPattern).and(Permissions.matcher(newPattern).negate()))
+                .filter(Permissions.matcher(oldPattern)
+                        .and(Permissions.matcher(newPattern).negate()))
                 .toList();
         if (names.isEmpty()) {
             return "";
@@ -169,7 +195,12 @@ final class AccessEffects {
         for (TopicPermissionDefinition old : before.topicPermissions(vhost)) {
             if (after.permission(old.user(), vhost) != null
                     && after.topicPermission(old.user(), vhost, old.exchange()) == null) {
-                addUser(effects, Behaviour.TOPICS_UNRESTRICTED, "may use every routing key of exchange " + Wording.quote(old.exchange()), old.user(), vhost);
+                addUser(
+                        effects,
+                        Behaviour.TOPICS_UNRESTRICTED,
+                        "may use every routing key of exchange " + Wording.quote(old.exchange()),
+                        old.user(),
+                        vhost);
             }
         }
         for (TopicPermissionDefinition next : after.topicPermissions(vhost)) {

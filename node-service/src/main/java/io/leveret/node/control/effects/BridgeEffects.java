@@ -80,7 +80,8 @@ final class BridgeEffects {
                 add(
                         Behaviour.BRIDGE_STOPPED,
                         old,
-                        "will stop moving messages" + (dropsBacklog ? ", and delete those that wait at the source" : ""));
+                        "will stop moving messages"
+                                + (dropsBacklog ? ", and delete those that wait at the source" : ""));
             } else if (!reportLostEnd(next) && !next.isCompatibleWith(old)) {
                 add(Behaviour.BRIDGE_CHANGED, next, "will restart with other settings");
             }
@@ -102,7 +103,8 @@ final class BridgeEffects {
     private void add(Behaviour behaviour, BridgePlan plan, String predicate) {
         BridgePlan.Label label = plan.label();
         String origin = label.upstream().isEmpty() ? "" : " (upstream " + Wording.quote(label.upstream()) + ")";
-        effects.apply(label.vhost()).add(Effect.of(behaviour, kindOf(plan), Wording.of(predicate + origin)), label.name());
+        effects.apply(label.vhost())
+                .add(Effect.of(behaviour, kindOf(plan), Wording.of(predicate + origin)), label.name());
     }
 
     private static String kindOf(BridgePlan plan) {

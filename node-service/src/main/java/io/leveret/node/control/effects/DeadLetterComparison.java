@@ -222,11 +222,12 @@ final class DeadLetterComparison {
     private static String describe(List<String> reasons) {
         List<String> adjectives = new ArrayList<>();
         for (String reason : reasons) {
-            adjectives.add(switch (reason) {
-                case QueueProfile.MAXLEN -> "overflowing";
-                case QueueProfile.DELIVERY_LIMIT -> "repeatedly failing";
-                default -> reason;
-            });
+            adjectives.add(
+                    switch (reason) {
+                        case QueueProfile.MAXLEN -> "overflowing";
+                        case QueueProfile.DELIVERY_LIMIT -> "repeatedly failing";
+                        default -> reason;
+                    });
         }
         return Wording.list(adjectives) + " messages";
     }

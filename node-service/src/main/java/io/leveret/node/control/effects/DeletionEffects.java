@@ -18,7 +18,8 @@ final class DeletionEffects {
         if (change.after.image.vhost(change.vhost) == null) {
             Wording wording =
                     Wording.of("will be deleted with all its queues, exchanges, policies, parameters and permissions");
-            effects.group(Effect.ofDeletion(Behaviour.VHOST_DELETED, SettingsChange.VHOST, wording.counting("connection")))
+            effects.group(Effect.ofDeletion(
+                            Behaviour.VHOST_DELETED, SettingsChange.VHOST, wording.counting("connection")))
                     .add(change.vhost.value(), facts.countConnections(null, change.vhost));
         } else if (change.changesExchanges) {
             EffectList.Group exchanges = effects.group(Effect.ofDeletion(

@@ -32,7 +32,10 @@ public final class Effects {
         names.addAll(after.vhosts().keySet());
         for (VhostName vhost : names) {
             EffectList list = listOf(vhost.value());
-            vhosts.put(vhost, new VhostEffects(new VhostChange(new VhostState(before, vhost), after), list, facts, plannedExchange));
+            vhosts.put(
+                    vhost,
+                    new VhostEffects(
+                            new VhostChange(new VhostState(before, vhost), after), list, facts, plannedExchange));
             if (before.vhost(vhost) != null && after.vhost(vhost) != null) {
                 access.compareVhost(list, vhost);
             }

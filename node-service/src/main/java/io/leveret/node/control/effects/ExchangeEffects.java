@@ -42,11 +42,13 @@ final class ExchangeEffects {
         change.after.exchanges().forEach((name, exchange) -> {
             EffectivePolicy oldPolicy = change.before.policyOf(exchange);
             EffectivePolicy policy = change.after.policyOf(exchange);
-            boolean isPlain = exchange.arguments().isEmpty() && !concernsExchanges(oldPolicy) && !concernsExchanges(policy);
-            ExchangeDefinition old = isPlain || name.isEmpty() ? null : change.before.exchanges().get(name);
+            boolean isPlain =
+                    exchange.arguments().isEmpty() && !concernsExchanges(oldPolicy) && !concernsExchanges(policy);
+            ExchangeDefinition old =
+                    isPlain || name.isEmpty() ? null : change.before.exchanges().get(name);
             if (old != null) {
-                settings.add(
-                        new Settings(name, EffectiveSettings.of(old, oldPolicy), EffectiveSettings.of(exchange, policy)));
+                settings.add(new Settings(
+                        name, EffectiveSettings.of(old, oldPolicy), EffectiveSettings.of(exchange, policy)));
             }
         });
         return settings;
@@ -78,7 +80,9 @@ final class ExchangeEffects {
             return wasRouted
                     ? Finding.of(Behaviour.ALTERNATE_LOST, "will drop unroutable messages", KEYS)
                     : Finding.of(
-                            Behaviour.ALTERNATE_REMOVED, "will lose an alternate exchange that leads to no queue", KEYS);
+                            Behaviour.ALTERNATE_REMOVED,
+                            "will lose an alternate exchange that leads to no queue",
+                            KEYS);
         } else if (destinations.behind(next).isEmpty()) {
             return !wasRouted && next.equals(old)
                     ? null

@@ -82,7 +82,9 @@ final class KeyCheck {
             if (queue.definition().isExclusive()) {
                 return "exclusive queues are not mirrored";
             }
-            return queue.definition().isQuorum() ? "quorum queues replicate by themselves" : "there is no valid ha-mode";
+            return queue.definition().isQuorum()
+                    ? "quorum queues replicate by themselves"
+                    : "there is no valid ha-mode";
         } else if (!profile.resolved.applies(key)) {
             return "it is not for " + queue.definition().type().keyword() + " queues";
         }
@@ -113,7 +115,9 @@ final class KeyCheck {
             case DELAYED_RETRY_MIN, DELAYED_RETRY_MAX, DELAYED_RETRY_MULTIPLIER ->
                 require(settings, PolicyKey.DELAYED_RETRY_TYPE);
             case DELAYED_RETRY_TYPE ->
-                DelayedRetry.DISABLED.equals(settings.value(key)) ? null : require(settings, PolicyKey.DELAYED_RETRY_MIN);
+                DelayedRetry.DISABLED.equals(settings.value(key))
+                        ? null
+                        : require(settings, PolicyKey.DELAYED_RETRY_MIN);
             default -> null;
         };
     }
@@ -154,8 +158,11 @@ final class KeyCheck {
         } else if (usage.ignoring.isEmpty()) {
             return null;
         }
-        int ignoring = usage.ignoring.values().stream().mapToInt(Integer::intValue).sum();
+        int ignoring =
+                usage.ignoring.values().stream().mapToInt(Integer::intValue).sum();
         return new Verdict(
-                ignoring, usage.objects, usage.ignoring.keySet().stream().limit(3).collect(Collectors.joining(", or ")));
+                ignoring,
+                usage.objects,
+                usage.ignoring.keySet().stream().limit(3).collect(Collectors.joining(", or ")));
     }
 }

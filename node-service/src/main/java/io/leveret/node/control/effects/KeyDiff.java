@@ -125,13 +125,16 @@ final class KeyDiff {
 
     private static String describeCause(List<KeyChange> causes) {
         List<String> clauses = new ArrayList<>();
-        byOrigin(causes).forEach((origin, keys) -> clauses.add(switch (origin.effect) {
-            case SettingsChange.LOST ->
-                join(keys, KeyChange::key) + " from " + source(origin.oldPolicy)
-                        + (keys.size() == 1 ? " no longer applies" : " no longer apply");
-            case SettingsChange.GAINED -> source(origin.newPolicy) + " sets " + join(keys, KeyDiff::assignment);
-            default -> source(origin.newPolicy) + " changes " + join(keys, KeyDiff::transition);
-        }));
+        byOrigin(causes)
+                .forEach((origin, keys) -> clauses.add(
+                        switch (origin.effect) {
+                            case SettingsChange.LOST ->
+                                join(keys, KeyChange::key) + " from " + source(origin.oldPolicy)
+                                        + (keys.size() == 1 ? " no longer applies" : " no longer apply");
+                            case SettingsChange.GAINED ->
+                                source(origin.newPolicy) + " sets " + join(keys, KeyDiff::assignment);
+                            default -> source(origin.newPolicy) + " changes " + join(keys, KeyDiff::transition);
+                        }));
         return String.join(", and ", clauses);
     }
 
@@ -141,7 +144,8 @@ final class KeyDiff {
                 Wording.of("loses ", "lose ")
                         .plus(join(keys, KeyChange::key) + ", which came from " + source(origin.oldPolicy));
             case SettingsChange.GAINED ->
-                Wording.of("gains ", "gain ").plus(join(keys, KeyDiff::assignment) + " from " + source(origin.newPolicy));
+                Wording.of("gains ", "gain ")
+                        .plus(join(keys, KeyDiff::assignment) + " from " + source(origin.newPolicy));
             default ->
                 Wording.of("changes ", "change ")
                         .plus(join(keys, KeyDiff::transition) + ", set by " + source(origin.newPolicy));

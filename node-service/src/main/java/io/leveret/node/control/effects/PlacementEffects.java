@@ -121,8 +121,10 @@ final class PlacementEffects {
                 Wording.of("will have a mirror without the backlog until you synchronise it")
                         .because("ha-sync-mode is manual");
             case NO_MIRROR -> Wording.of("will have no mirror").because("the policy finds no second node");
-            case COPIES_BACKLOG -> Wording.of("will copy the backlog to each new mirror").counting("byte");
-            case MOVES_LEADER -> Wording.of("will move its leader", "will move their leaders").plus(" to another node");
+            case COPIES_BACKLOG ->
+                Wording.of("will copy the backlog to each new mirror").counting("byte");
+            case MOVES_LEADER ->
+                Wording.of("will move its leader", "will move their leaders").plus(" to another node");
             default -> Wording.of("will be placed on fewer nodes");
         };
     }
@@ -140,12 +142,15 @@ final class PlacementEffects {
         mirrorsDropped +=
                 (int) before.stream().filter(node -> !after.contains(node)).count();
         leadersMoved += report(
-                queue, Behaviour.MOVES_LEADER, !before.isEmpty() && !before.get(0).equals(after.get(0)));
+                queue,
+                Behaviour.MOVES_LEADER,
+                !before.isEmpty() && !before.get(0).equals(after.get(0)));
         if (after.size() < before.size()) {
             lessSafeQueues++;
             report(queue, Behaviour.FEWER_REPLICAS, !queue.hasFewerReplicas);
         }
-        moves.add(new PolicyPreview.QueueChange(queue.name(), queue.next.policy().policy(), names(before), names(after)));
+        moves.add(
+                new PolicyPreview.QueueChange(queue.name(), queue.next.policy().policy(), names(before), names(after)));
     }
 
     private static List<NodeName> leaderFirst(QueuePlacement placement) {

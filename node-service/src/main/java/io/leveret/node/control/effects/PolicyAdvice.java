@@ -58,8 +58,7 @@ final class PolicyAdvice {
         DefinitionsImage inheriting = new DefinitionChange.PutPolicy(with(policy, policy.priority(), keys))
                 .applyTo(change.before.image)
                 .image();
-        Map<String, Integer> remaining =
-                countDisplaced(new VhostChange(change.before, inheriting), policy.name());
+        Map<String, Integer> remaining = countDisplaced(new VhostChange(change.before, inheriting), policy.name());
         return displaced.entrySet().stream()
                 .filter(entry -> remaining.getOrDefault(entry.getKey(), 0) < entry.getValue())
                 .map(Map.Entry::getKey)
@@ -77,9 +76,10 @@ final class PolicyAdvice {
         pairs.forEach((pair, count) -> new KeyDiff(pair.get(0).effective, pair.get(1).effective)
                 .displacedBy(policy)
                 .forEach(key -> counts.merge(key, count, Integer::sum)));
-        ExchangeEffects.resolve(change).forEach(settings -> new KeyDiff(settings.before(), settings.after())
-                .displacedBy(policy)
-                .forEach(key -> counts.merge(key, 1, Integer::sum)));
+        ExchangeEffects.resolve(change)
+                .forEach(settings -> new KeyDiff(settings.before(), settings.after())
+                        .displacedBy(policy)
+                        .forEach(key -> counts.merge(key, 1, Integer::sum)));
         return counts;
     }
 

@@ -73,7 +73,10 @@ final class PolicyCoverage {
             matched += checkMatches(policy, change.after.exchangeUsages(isOperator), "exchange", 0);
         }
         if (matched == 0) {
-            add(Behaviour.POLICY_MATCHES_NOTHING, policy, Wording.of("matches", "match").plus(" nothing yet"));
+            add(
+                    Behaviour.POLICY_MATCHES_NOTHING,
+                    policy,
+                    Wording.of("matches", "match").plus(" nothing yet"));
         }
     }
 
@@ -85,7 +88,8 @@ final class PolicyCoverage {
             List<String> causes = new ArrayList<>();
             usages.outrankersOf(policy).stream()
                     .limit(MAX_RIVALS)
-                    .forEach(rival -> causes.add(Wording.quote(rival.name()) + " wins with priority " + rival.priority()));
+                    .forEach(rival ->
+                            causes.add(Wording.quote(rival.name()) + " wins with priority " + rival.priority()));
             if (skipping > 0) {
                 causes.add("classic queues skip a policy with "
                         + Wording.list(QueueType.CLASSIC.inapplicableKeysOf(policy.definition())));
@@ -95,8 +99,11 @@ final class PolicyCoverage {
                     : (usage.applied() == 0 ? "none" : "only " + Wording.number(usage.applied())) + " of the "
                             + Wording.count(matched, noun);
             Wording wording = matched == 1
-                    ? Wording.of("does not apply to " + share + " that it matches", "each do not apply to " + share + " that they match")
-                    : Wording.of("applies to " + share + " that it matches", "each apply to " + share + " that they match");
+                    ? Wording.of(
+                            "does not apply to " + share + " that it matches",
+                            "each do not apply to " + share + " that they match")
+                    : Wording.of(
+                            "applies to " + share + " that it matches", "each apply to " + share + " that they match");
             add(
                     usage.applied() == 0 ? Behaviour.POLICY_NOT_APPLIED : Behaviour.POLICY_PARTLY_APPLIED,
                     policy,

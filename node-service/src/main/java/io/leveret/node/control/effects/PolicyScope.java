@@ -9,7 +9,9 @@ import java.util.Map;
 /** The kinds of objects that a policy is meant for. One for all objects with only queue keys is not for exchanges. */
 final class PolicyScope {
     private static final List<String> EXCHANGE_KEYS =
-            PolicyKey.matching(key -> key != PolicyKey.INHERIT && key.appliesTo().coversExchanges()).stream()
+            PolicyKey.matching(
+                            key -> key != PolicyKey.INHERIT && key.appliesTo().coversExchanges())
+                    .stream()
                     .map(PolicyKey::key)
                     .toList();
 
@@ -29,7 +31,8 @@ final class PolicyScope {
                 || (policy.applyTo() != ApplyTo.EXCHANGES
                         && policy.definition().keySet().stream()
                                 .map(PolicyKey::of)
-                                .anyMatch(key ->
-                                        key != null && key != PolicyKey.INHERIT && key.appliesTo() != ApplyTo.EXCHANGES));
+                                .anyMatch(key -> key != null
+                                        && key != PolicyKey.INHERIT
+                                        && key.appliesTo() != ApplyTo.EXCHANGES));
     }
 }

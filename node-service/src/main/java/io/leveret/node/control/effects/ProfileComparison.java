@@ -42,12 +42,17 @@ final class ProfileComparison {
     static final Set<PolicyKey> LIMIT_KEYS = EnumSet.of(MAX_LENGTH, MAX_LENGTH_BYTES, OVERFLOW);
 
     private static final Set<PolicyKey> MIRRORING_KEYS = Set.copyOf(PolicyKey.matching(PolicyKey::isMirroring));
-    private static final Set<PolicyKey> RETRY_KEYS = Set.copyOf(
-            PolicyKey.matching(key -> key.key().startsWith("delayed-retry-")));
+    private static final Set<PolicyKey> RETRY_KEYS =
+            Set.copyOf(PolicyKey.matching(key -> key.key().startsWith("delayed-retry-")));
     private static final Set<PolicyKey> DEDUPLICATION_KEYS =
             EnumSet.of(MESSAGE_DEDUPLICATION, DEDUPLICATION_HEADER, CACHE_SIZE, CACHE_TTL);
     private static final List<PolicyKey> FAILOVER_KEYS = List.of(
-            HA_SYNC_MODE, HA_PROMOTE_ON_SHUTDOWN, HA_PROMOTE_ON_FAILURE, HA_MIN_IN_SYNC, HA_KEEP_UNACKED, HA_REPLACE_LOST);
+            HA_SYNC_MODE,
+            HA_PROMOTE_ON_SHUTDOWN,
+            HA_PROMOTE_ON_FAILURE,
+            HA_MIN_IN_SYNC,
+            HA_KEEP_UNACKED,
+            HA_REPLACE_LOST);
 
     final QueueProfile before;
     final QueueProfile after;
@@ -93,7 +98,8 @@ final class ProfileComparison {
         boolean isLower = next.maxLength() < old.maxLength() || next.maxLengthBytes() < old.maxLengthBytes();
         if (after.dropsOldest() && (isLower || !before.dropsOldest())) {
             Wording wording = Wording.of("will drop its oldest messages", "will drop their oldest messages")
-                    .plus(" beyond " + describeLimits() + (old.mayRefusePublishes() ? " instead of refusing publishes" : ""));
+                    .plus(" beyond " + describeLimits()
+                            + (old.mayRefusePublishes() ? " instead of refusing publishes" : ""));
             findings.add(Finding.of(Behaviour.DROPS_OLDEST, wording, others));
         } else if (next.mayRefusePublishes() && before.dropsOldest()) {
             Wording wording = Wording.of(

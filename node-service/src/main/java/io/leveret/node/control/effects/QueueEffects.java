@@ -50,7 +50,9 @@ final class QueueEffects {
                 add(
                         old,
                         queue,
-                        isInternal ? List.of() : DeadLetterComparison.compare(old, oldDestinations, queue, destinations));
+                        isInternal
+                                ? List.of()
+                                : DeadLetterComparison.compare(old, oldDestinations, queue, destinations));
             } else if (!isInternal) {
                 add(queue, queue, DeadLetterComparison.checkNew(queue, destinations));
             }

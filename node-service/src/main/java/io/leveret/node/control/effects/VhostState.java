@@ -40,7 +40,11 @@ final class VhostState {
         }
     }
 
-    private record Shape(QueueType type, boolean isExclusive, Map<String, Object> arguments, @Nullable String policy) {}
+    private record Shape(
+            QueueType type,
+            boolean isExclusive,
+            Map<String, Object> arguments,
+            @Nullable String policy) {}
 
     VhostState(DefinitionsImage image, VhostName vhost) {
         this(image, vhost, null);
@@ -87,7 +91,8 @@ final class VhostState {
     PolicyUsages exchangeUsages(boolean isOperator) {
         return exchangeUsages.computeIfAbsent(
                 isOperator,
-                key -> PolicyUsages.ofExchanges(policies(isOperator), exchanges().keySet()));
+                key -> PolicyUsages.ofExchanges(
+                        policies(isOperator), exchanges().keySet()));
     }
 
     /** Returns all queues, including internal ones, ordered by name. */
@@ -127,7 +132,8 @@ final class VhostState {
 
     @Nullable
     String alternateOf(ExchangeDefinition exchange) {
-        return exchange.name().value().isEmpty() || (!hasExchangeKeys && exchange.arguments().isEmpty())
+        return exchange.name().value().isEmpty()
+                        || (!hasExchangeKeys && exchange.arguments().isEmpty())
                 ? null
                 : ResolvedSettings.of(exchange, policyOf(exchange).definition()).string(PolicyKey.ALTERNATE_EXCHANGE);
     }

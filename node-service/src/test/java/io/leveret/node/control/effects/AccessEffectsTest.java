@@ -33,12 +33,14 @@ class AccessEffectsTest {
 
     @Test
     void comparesLogins() {
-        assertThat(codes(scenario.apply(user("other", "monitoring")))).isEqualTo("password_changed tags_lost tags_gained");
+        assertThat(codes(scenario.apply(user("other", "monitoring"))))
+                .isEqualTo("password_changed tags_lost tags_gained");
         assertThat(codes(scenario.apply(user("", "monitoring")))).isEqualTo("login_lost");
         assertThat(scenario.apply(user("hash", "monitoring"))).isEmpty();
         scenario.connections = null;
         assertThat(sentences(scenario.apply(new DefinitionChange.DeleteUser(USER))))
-                .containsExactly("User 'app' with an unknown number of connections will be deleted, and can no longer log in");
+                .containsExactly(
+                        "User 'app' with an unknown number of connections will be deleted, and can no longer log in");
     }
 
     @Test
@@ -68,8 +70,8 @@ class AccessEffectsTest {
         assertThat(scenario.apply(new DefinitionChange.SetUserLimit(USER, "max-channels", null)))
                 .isEmpty();
         assertThat(codes(scenario.apply(
-                        new DefinitionChange.PutParameter(
-                                new ParameterDefinition(VHOST, "vhost-limits", "limits", parse("'max-queues':1"), null)),
+                        new DefinitionChange.PutParameter(new ParameterDefinition(
+                                VHOST, "vhost-limits", "limits", parse("'max-queues':1"), null)),
                         new DefinitionChange.SetVhostSettings(VHOST, new VhostSettings(false, "quorum")))))
                 .isEqualTo("limit_lowered default_queue_type_changed");
     }

@@ -73,7 +73,8 @@ class PolicyCoverageTest {
         scenario.put("rival", rivalPriority, rivalKeys);
         scenario.apply(new DefinitionChange.PutPolicy(policy("unrelated", "other", 9, LAZY)));
 
-        assertThat(scenario.preview(policy("z", "^q", 0, keys)).winningPriority()).isEqualTo(expected);
+        assertThat(scenario.preview(policy("z", "^q", 0, keys)).winningPriority())
+                .isEqualTo(expected);
         if (expected != null) {
             PolicyPreview preview = scenario.preview(policy("z", "^q", expected, keys));
             assertThat(preview.applied()).isEqualTo(3);

@@ -87,7 +87,8 @@ class RouteEffectsTest {
 
         assertThat(sentences(delete("x.rest")))
                 .first()
-                .isEqualTo("1 exchange will have no queue for unroutable messages, because exchange 'x.rest' is deleted");
+                .isEqualTo(
+                        "1 exchange will have no queue for unroutable messages, because exchange 'x.rest' is deleted");
         assertThat(codes(scenario.apply(new DefinitionChange.DeletePolicy(VHOST, "alternate"))))
                 .isEqualTo("alternate_removed");
     }
@@ -160,7 +161,8 @@ class RouteEffectsTest {
     }
 
     private static DefinitionChange shovel(VhostName vhost, String name) {
-        Map<String, Object> value = parse("'src-uri':'amqp://','src-queue':'q','dest-uri':'amqp://far','dest-queue':'q'");
+        Map<String, Object> value =
+                parse("'src-uri':'amqp://','src-queue':'q','dest-uri':'amqp://far','dest-queue':'q'");
         return new DefinitionChange.PutParameter(new ParameterDefinition(vhost, "shovel", name, value, null));
     }
 

@@ -69,8 +69,8 @@ final class Scenario implements LiveFacts {
     }
 
     static DefinitionChange exchange(String name, String type, boolean isAutoDelete, String arguments) {
-        return new DefinitionChange.DeclareExchange(
-                new ExchangeDefinition(new ExchangeName(VHOST, name), type, true, isAutoDelete, false, parse(arguments)));
+        return new DefinitionChange.DeclareExchange(new ExchangeDefinition(
+                new ExchangeName(VHOST, name), type, true, isAutoDelete, false, parse(arguments)));
     }
 
     /** The destination is an exchange if its name starts with "x.". */

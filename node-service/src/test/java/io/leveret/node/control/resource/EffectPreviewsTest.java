@@ -51,8 +51,10 @@ class EffectPreviewsTest {
                 .startsWith("refuses_publishes", "too_few_in_sync")
                 .contains("refuses_when_full", "more_replicas");
         assertThat(read("POST", "/definitions-plan/same", file).path("effects")).isEqualTo(effects);
-        assertThat(read("POST", "/definitions/same?dry-run=true", file).path("effects")).isEqualTo(effects);
-        assertThat(read("POST", "/definitions/same?report=true", file).path("effects")).isEqualTo(effects);
+        assertThat(read("POST", "/definitions/same?dry-run=true", file).path("effects"))
+                .isEqualTo(effects);
+        assertThat(read("POST", "/definitions/same?report=true", file).path("effects"))
+                .isEqualTo(effects);
     }
 
     @Test

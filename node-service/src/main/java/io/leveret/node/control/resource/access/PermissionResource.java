@@ -37,16 +37,26 @@ public final class PermissionResource {
                 .add(PermissionOperations.GET, this::get)
                 .add(PermissionOperations.SET, this::put)
                 .add(PermissionOperations.CLEAR, request -> resources.submitAndRespond(request, deletion(request)))
-                .add(DeletionOperations.PERMISSION, request -> ClusterFacts.previewDeletion(resources, deletion(request)))
+                .add(
+                        DeletionOperations.PERMISSION,
+                        request -> ClusterFacts.previewDeletion(resources, deletion(request)))
                 .add(VhostOperations.PERMISSIONS, this::listInVhost)
                 .add(UserOperations.PERMISSIONS, this::listForUser)
                 .add(PermissionOperations.LIST_TOPICS, request -> HandlerResponse.ok(listAllTopics(image())))
                 .add(PermissionOperations.GET_TOPICS, this::getTopics)
                 .add(PermissionOperations.SET_TOPIC, this::putTopic)
-                .add(PermissionOperations.CLEAR_TOPICS, request -> resources.submitAndRespond(request, topicsDeletion(request)))
-                .add(DeletionOperations.TOPIC_PERMISSIONS, request -> ClusterFacts.previewDeletion(resources, topicsDeletion(request)))
-                .add(PermissionOperations.CLEAR_TOPIC, request -> resources.submitAndRespond(request, topicDeletion(request)))
-                .add(DeletionOperations.TOPIC_PERMISSION, request -> ClusterFacts.previewDeletion(resources, topicDeletion(request)))
+                .add(
+                        PermissionOperations.CLEAR_TOPICS,
+                        request -> resources.submitAndRespond(request, topicsDeletion(request)))
+                .add(
+                        DeletionOperations.TOPIC_PERMISSIONS,
+                        request -> ClusterFacts.previewDeletion(resources, topicsDeletion(request)))
+                .add(
+                        PermissionOperations.CLEAR_TOPIC,
+                        request -> resources.submitAndRespond(request, topicDeletion(request)))
+                .add(
+                        DeletionOperations.TOPIC_PERMISSION,
+                        request -> ClusterFacts.previewDeletion(resources, topicDeletion(request)))
                 .add(VhostOperations.TOPIC_PERMISSIONS, this::listTopicsInVhost)
                 .add(UserOperations.TOPIC_PERMISSIONS, this::listTopicsForUser);
     }
@@ -204,11 +214,11 @@ public final class PermissionResource {
     private DefinitionChange topicsDeletion(ControlRequest request) {
         getTopics(request);
         return new DefinitionChange.DeleteTopicPermission(
-                        UserResource.name(request.pathParam("user")), request.vhost(), null);
+                UserResource.name(request.pathParam("user")), request.vhost(), null);
     }
 
     private static DefinitionChange topicDeletion(ControlRequest request) {
         return new DefinitionChange.DeleteTopicPermission(
-                        UserResource.name(request.pathParam("user")), request.vhost(), request.pathParam("exchange"));
+                UserResource.name(request.pathParam("user")), request.vhost(), request.pathParam("exchange"));
     }
 }

@@ -53,7 +53,9 @@ public final class UserResource {
                 .add(UserOperations.LIMITS, this::limitsOfUser)
                 .add(UserOperations.SET_LIMIT, this::putLimit)
                 .add(UserOperations.CLEAR_LIMIT, this::deleteLimit)
-                .add(DeletionOperations.USER_LIMIT, request -> ClusterFacts.previewDeletion(resources, limitDeletion(request)));
+                .add(
+                        DeletionOperations.USER_LIMIT,
+                        request -> ClusterFacts.previewDeletion(resources, limitDeletion(request)));
     }
 
     static UserName name(String name) {

@@ -97,7 +97,9 @@ public final class ClusterFacts implements LiveFacts {
             QueueValues values =
                     recentValues.computeIfAbsent(measure, key -> QueueListResource.values(resources.cluster(), key));
             String leader = leaders.get(queue);
-            return leader != null && values.nodes().contains(leader) ? Long.valueOf((long) values.of(vhost.value(), queue)) : null;
+            return leader != null && values.nodes().contains(leader)
+                    ? Long.valueOf((long) values.of(vhost.value(), queue))
+                    : null;
         };
     }
 

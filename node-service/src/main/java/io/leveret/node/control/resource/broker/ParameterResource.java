@@ -195,7 +195,8 @@ public final class ParameterResource {
         }
         permissions(request).checkChange(current);
         refuseIfStatic(request.vhost(), request.pathParam("component"), request.pathParam("name"));
-        return RuntimeParameters.deleteChange(request.vhost(), request.pathParam("component"), request.pathParam("name"));
+        return RuntimeParameters.deleteChange(
+                request.vhost(), request.pathParam("component"), request.pathParam("name"));
     }
 
     private HandlerResponse getGlobal(ControlRequest request) {
