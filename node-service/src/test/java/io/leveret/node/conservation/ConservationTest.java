@@ -25,7 +25,7 @@ class ConservationTest {
     private static final Seeds SEEDS = new Seeds(ConservationTest.class, "conservation", 150);
 
     /** Few scenarios drop a message at a length limit without dead-lettering it, so the seeds may all miss that. */
-    private static final long MAXLEN_SEED = 85;
+    private static final long MAXLEN_SEED = 453_828_235;
 
     private static final Logger NODE_LOG = (Logger) LoggerFactory.getLogger("io.leveret");
     private static @Nullable Level previousLevel;
@@ -64,15 +64,21 @@ class ConservationTest {
                     .forEach(death -> reasons.add(death.reason()));
         }
         if (SEEDS.all().size() >= SEEDS.usualRounds()) {
-            outcomes.addAll(run(MAXLEN_SEED).countedOutcomes);
             assertThat(reasons).containsExactly("delivery_limit", "expired", "maxlen", "rejected");
             assertThat(exactlyCheckedQueues).isPositive();
             assertThat(flaggedRepeats).isPositive();
             assertThat(orderedAcrossFailovers).isPositive();
             assertThat(outcomes)
                     .map(MessageOutcome::word)
-                    .contains("acked", "dead_lettered", "expired", "maxlen", "refused", "duplicate");
+                    .contains("acked", "dead_lettered", "expired", "refused", "duplicate");
         }
+    }
+
+    @Test
+    void lengthLimitExplainsADiscard() {
+        assertThat(run(MAXLEN_SEED).countedOutcomes)
+                .as("outcomes of MAXLEN_SEED, which needs a new value when the scenarios change")
+                .contains(MessageOutcome.MAXLEN);
     }
 
     @Test

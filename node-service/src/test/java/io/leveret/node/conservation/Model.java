@@ -82,22 +82,23 @@ final class Model {
 
     private boolean isPermitted(Death death, Publication message) {
         QueueSpec queue = history.queueOf(death);
+        boolean isListed = queue.deadLetters(death.reason());
         return switch (death.reason()) {
-            case "expired" -> mayExpire(queue, message);
-            case "maxlen" -> mayBeFull(queue, message);
-            case "delivery_limit" -> mayExceedDeliveryLimit(queue, message);
-            default -> message.wasSettled(queue, Settlement.REJECT) || history.mayHaveMoved(message);
+            case "expired" -> isListed && mayExpire(queue, message);
+            case "maxlen" -> isListed && mayBeFull(queue, message);
+            case "delivery_limit" -> isListed && mayExceedDeliveryLimit(queue, message);
+            default -> (isListed && message.wasSettled(queue, Settlement.REJECT)) || history.mayHaveMoved(message);
         };
     }
 
     /** Whether the queue's rules, and what clients and operators did, allow this outcome for the message. */
     boolean permits(MessageOutcome outcome, QueueSpec queue, Publication message) {
-        boolean drops = !queue.hasDeadLetterExchange();
-        boolean isAtMostOnce = !drops && !queue.isAtLeastOnce();
+        boolean drops = !queue.deadLetters(outcome.word());
+        boolean isAtMostOnce = queue.hasDeadLetterExchange() && !queue.isAtLeastOnce();
         Stream<QueueSpec> targets = queue.targets().stream().map(history.queues::get);
         return switch (outcome) {
             case ACKED -> message.wasSettled(queue, Settlement.ACK);
-            case DEAD_LETTERED -> !drops && (mayDie(queue, message) || message.wasSettled(queue, Settlement.REJECT));
+            case DEAD_LETTERED -> reasonsToLeave(queue, message).anyMatch(queue::deadLetters);
             case MOVED -> !history.of(queue).moves.isEmpty();
             case DELETED, PURGED -> isDiscarded(queue, message);
             case EXPIRED -> drops && mayExpire(queue, message);
@@ -171,9 +172,17 @@ final class Model {
 
     /** Whether the queue may remove the message although no consumer has rejected it. */
     private boolean mayDie(QueueSpec queue, Publication message) {
-        return mayExpire(queue, message)
-                || mayExceedDeliveryLimit(queue, message)
-                || (!queue.hasOverflow("reject-publish") && mayBeFull(queue, message));
+        return reasonsToLeave(queue, message).anyMatch(reason -> !reason.equals("rejected"));
+    }
+
+    /** Returns the reasons for which the queue may dead-letter or discard the message. */
+    private Stream<String> reasonsToLeave(QueueSpec queue, Publication message) {
+        return QueueSpec.REASONS.stream().filter(reason -> switch (reason) {
+            case "expired" -> mayExpire(queue, message);
+            case "maxlen" -> !queue.hasOverflow("reject-publish") && mayBeFull(queue, message);
+            case "delivery_limit" -> mayExceedDeliveryLimit(queue, message);
+            default -> message.wasSettled(queue, Settlement.REJECT);
+        });
     }
 
     private boolean isDiscarded(QueueSpec queue, Publication message) {
@@ -225,8 +234,8 @@ final class Model {
                 return false;
             }
 
-            boolean isExplained = (message.wasSettled(queue, Settlement.REJECT)
-                            && deadLetter(queue, 0, queue.isAtLeastOnce()))
+            boolean isExplained = !reasonsToLeave(queue, message).allMatch(queue::deadLetters)
+                    || (message.wasSettled(queue, Settlement.REJECT) && deadLetter(queue, 0, queue.isAtLeastOnce()))
                     || (mayDie(queue, message) && deadLetter(queue, diedIn | 1 << queue.index(), queue.isAtLeastOnce()))
                     || move(queue);
             path.remove(arrival);

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -70,9 +71,15 @@ final class Operator {
             if (queue.targets().size() > 1) {
                 declareExchange(queue.name(), "fanout", Map.of());
             }
+            Map<String, Object> policy = new TreeMap<>();
             if (queue.kind() == QueueSpec.Kind.MIRRORED) {
-                Map<String, Object> policy = Map.of(
-                        "ha-mode", "all", "ha-sync-mode", "automatic", "ha-keep-unacked", keepsUnacked.getAsBoolean());
+                policy.putAll(Map.of(
+                        "ha-mode", "all", "ha-sync-mode", "automatic", "ha-keep-unacked", keepsUnacked.getAsBoolean()));
+            }
+            if (!queue.reasons().isEmpty()) {
+                policy.put("dead-letter-reasons", queue.reasons());
+            }
+            if (!policy.isEmpty()) {
                 cluster.define(new DefinitionChange.PutPolicy(
                         new PolicyDefinition(Cluster.VHOST, queue.name(), queue.name(), ApplyTo.QUEUES, 0, policy)));
             }

@@ -69,7 +69,7 @@ record OutcomeChecker(Cluster cluster, History history) {
                 .isEqualTo(settlements(queue, Settlement.ACK));
         assertThat(counts.count(MessageOutcome.REJECTED))
                 .as("rejections of %s", queue)
-                .isEqualTo(queue.hasDeadLetterExchange() ? 0 : settlements(queue, Settlement.REJECT));
+                .isEqualTo(queue.deadLetters("rejected") ? 0 : settlements(queue, Settlement.REJECT));
         List<Publication> published = history.publications.stream()
                 .filter(message -> message.queue.equals(queue))
                 .toList();
@@ -81,7 +81,7 @@ record OutcomeChecker(Cluster cluster, History history) {
             long nacked = published.stream()
                     .filter(message -> message.result == Publication.Result.NACKED)
                     .count();
-            boolean storesRefused = queue.hasOverflow("reject-publish-dlx") && queue.hasDeadLetterExchange();
+            boolean storesRefused = queue.hasOverflow("reject-publish-dlx") && queue.deadLetters("maxlen");
             assertThat(counts.count(MessageOutcome.REFUSED))
                     .as("refusals of %s", queue)
                     .isEqualTo(nacked);

@@ -12,9 +12,16 @@ import java.util.TreeSet;
  * The rules that a user has set for a queue.
  *
  * @param targets the indexes of the queues that receive its dead letters
+ * @param reasons the value of {@code dead-letter-reasons}, or empty if no policy sets it
  */
-record QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integer> targets) {
+record QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integer> targets, List<String> reasons) {
     static final int UNLIMITED = Integer.MAX_VALUE;
+
+    static final List<String> REASONS = List.of("rejected", "expired", "maxlen", "delivery_limit");
+
+    QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integer> targets) {
+        this(index, kind, arguments, targets, List.of());
+    }
 
     enum Kind {
         PLAIN,
@@ -61,7 +68,7 @@ record QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integ
         args.keySet().removeAll(List.of("x-max-length-bytes", "x-message-ttl"));
         args.put("x-max-length", dice.pick(1, 3, 20));
         args.put("x-overflow", "reject-publish");
-        return new QueueSpec(index, kind, args, targets);
+        return new QueueSpec(index, kind, args, targets, reasons);
     }
 
     private static QueueSpec draw(Dice dice, int index, List<Integer> targets) {
@@ -108,7 +115,10 @@ record QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integ
         if (dice.oneIn(8)) {
             args.put("x-single-active-consumer", true);
         }
-        return new QueueSpec(index, kind, args, targets);
+        List<String> reasons = !targets.isEmpty() && dice.oneIn(6)
+                ? REASONS.stream().filter(reason -> dice.oneIn(2)).toList()
+                : List.of();
+        return new QueueSpec(index, kind, args, targets, reasons);
     }
 
     private static String nameOf(int index) {
@@ -149,7 +159,7 @@ record QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integ
     }
 
     String describe() {
-        return name() + " " + kind + " -> " + targets + " " + arguments;
+        return name() + " " + kind + " -> " + targets + " " + arguments + (reasons.isEmpty() ? "" : " " + reasons);
     }
 
     @Override
@@ -159,5 +169,9 @@ record QueueSpec(int index, Kind kind, Map<String, Object> arguments, List<Integ
 
     boolean hasDeadLetterExchange() {
         return arguments.containsKey("x-dead-letter-exchange");
+    }
+
+    boolean deadLetters(String reason) {
+        return hasDeadLetterExchange() && (reasons.isEmpty() || reasons.contains(reason));
     }
 }
