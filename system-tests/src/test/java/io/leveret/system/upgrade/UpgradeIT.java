@@ -166,6 +166,7 @@ class UpgradeIT {
         own.expectConverted();
         expectMqtt();
         expectImportedTogether("upgraded");
+        expectTextValuesAndReasons();
         System.out.printf(
                 "%d confirmed, none lost, %d repeated; %d kept queues are whole%n",
                 history.confirmed(), history.repeated(), kept.size());
@@ -275,6 +276,15 @@ class UpgradeIT {
                     .contains("MQTT needs the feature flag mqtt");
             assertThat(cluster.get("/api/queues").findValuesAsString("name")).noneMatch(name -> name.contains("mqtt"));
         }
+        if (newFlags.contains("policy_text_values")) {
+            expectPolicyRefused("policy_text_values", "{\"ha-mode\":\"all\",\"ha-min-in-sync\":\"2\"}");
+            assertThat(cluster.ctl(1, "set_operator_policy", "early", "^none", "{\"diagnosis-period\":\"5000\"}")
+                            .err())
+                    .contains("policy_text_values is disabled");
+        }
+        if (newFlags.contains("dead_letter_reasons")) {
+            expectPolicyRefused("dead_letter_reasons", "{\"dead-letter-reasons\":[\"rejected\"]}");
+        }
         expectTransactionAtOldLeader();
         expectImportedTogether("mixed");
         expectTools(former, 1);
@@ -283,6 +293,46 @@ class UpgradeIT {
         // An old CLI and an old admin at a new node, and a new admin at an old node.
         assertThat(cluster.get("/api/timeline?last=1000").findValuesAsString("summary"))
                 .containsOnlyOnce("save vhost through1", "save policy through1 in /", "save policy through3 in /");
+    }
+
+    /** A new node must not store a policy that node 3 would misread, whether it is set or imported. */
+    private void expectPolicyRefused(String flag, String definition) throws Exception {
+        Path file = Files.writeString(
+                cluster.directory().resolve("early.json"),
+                "{\"policies\":[{\"vhost\":\"/\",\"name\":\"early\",\"pattern\":\"^none\",\"definition\":" + definition
+                        + "}]}");
+
+        assertThat(cluster.ctl(1, "set_policy", "early", "^none", definition).err())
+                .contains(flag + " is disabled");
+        assertThat(cluster.ctl(1, "import_definitions", file.toString()).err()).contains("feature flag " + flag);
+        assertThat(ctl(PRESENT, 1, "list_policies")).doesNotContain("early");
+    }
+
+    /** The queue inherits its mirrors through a text value, and dead-letters a rejection but not an overflow. */
+    private void expectTextValuesAndReasons() throws Exception {
+        String queue = "all.reasons";
+        String definition = "{'inherit':'true','max-length':1,'dead-letter-exchange':'',"
+                + "'dead-letter-routing-key':'failed','dead-letter-reasons':'rejected,delivery_limit'}";
+        ctl(PRESENT, 1, "set_policy", "--priority", "1", "reasons", "^" + queue, definition.replace('\'', '"'));
+        try (Connection connection = cluster.connect(3)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("failed", true, false, false, null);
+            channel.queueDeclare(queue, true, false, false, null);
+            cluster.awaitInSync(queue, NODES - 1);
+            channel.confirmSelect();
+            for (String body : List.of("overflowed", "rejected")) {
+                channel.basicPublish("", queue, null, body.getBytes(StandardCharsets.UTF_8));
+            }
+            channel.waitForConfirmsOrDie(60_000);
+            await().until(() -> channel.messageCount(queue) == 1);
+            channel.basicReject(channel.basicGet(queue, false).getEnvelope().getDeliveryTag(), false);
+
+            await().until(() -> channel.messageCount("failed") > 0);
+            assertThat(channel.basicGet("failed", true).getBody())
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo("rejected");
+            assertThat(channel.messageCount("failed")).isZero();
+        }
     }
 
     /** Nodes 1 and 2 have started before the flag was enabled. */
