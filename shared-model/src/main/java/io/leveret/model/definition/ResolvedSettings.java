@@ -94,6 +94,8 @@ public final class ResolvedSettings {
             case DEAD_LETTER_REASONS -> !type.holdsUntilDue();
             // Unlike in RabbitMQ, every type obeys these.
             case QUEUE_MODE, QUEUE_MASTER_LOCATOR, QUEUE_LEADER_LOCATOR -> true;
+            // Release 0.1.0 accepted it together with x-queue-type quorum.
+            case MAX_PRIORITY -> true;
             default -> type.isCoveredBy(key.appliesTo());
         };
     }

@@ -92,6 +92,14 @@ class ResolvedSettingsTest {
     }
 
     @Test
+    void quorumQueueOfAnEarlyReleaseKeepsItsPriorities() {
+        Map<String, Object> arguments = Map.of("x-queue-type", "quorum", "x-max-priority", 5);
+
+        assertThat(ResolvedSettings.of(arguments, Map.of()).value(PolicyKey.MAX_PRIORITY))
+                .isEqualTo(5L);
+    }
+
+    @Test
     void deadLetterReasonsNeedAnExchangeAndDefaultToAll() {
         Map<String, Object> arguments = Map.of("x-dead-letter-exchange", "");
         Map<String, Object> policy = Map.of("dead-letter-reasons", "delivery_limit, rejected");
