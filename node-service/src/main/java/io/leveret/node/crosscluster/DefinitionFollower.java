@@ -248,7 +248,7 @@ final class DefinitionFollower implements VhostReplicator.DefinitionState {
                 : PolicyReplacement.isPolicyChange(change);
     }
 
-    /** An older node that ignores dead-letter-reasons loses no message, whereas one that lacks the policy might. */
+    /** An older node that ignores dead-letter-reasons still dead-letters, whereas one without the policy would not. */
     private static List<Feature> policyFeatures(DefinitionChange change) {
         if (change instanceof DefinitionChange.PutOperatorPolicy put) {
             return Feature.requiredBy(put.policy());
