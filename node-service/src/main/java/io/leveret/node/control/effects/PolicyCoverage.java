@@ -1,5 +1,6 @@
 package io.leveret.node.control.effects;
 
+import io.leveret.model.definition.PolicyValues;
 import io.leveret.model.control.Behaviour;
 import io.leveret.model.control.PolicyTie;
 import io.leveret.model.control.PolicyUsage;
@@ -42,7 +43,7 @@ final class PolicyCoverage {
     void check() {
         policies.forEach((name, policy) -> {
             PolicyDefinition old = change.before.policies(isOperator).get(name);
-            if (!policy.equals(old)) {
+            if (old == null || !areEquivalent(old, policy)) {
                 keyChecks.put(name, new KeyCheck(old, policy));
             }
         });
@@ -173,5 +174,13 @@ final class PolicyCoverage {
                 keys.addExchange(exchange, effective);
             }
         });
+    }
+
+    /** An import stores a value that a file spells as text, which does not make the policy a changed one. */
+    private static boolean areEquivalent(PolicyDefinition first, PolicyDefinition second) {
+        return first.pattern().equals(second.pattern())
+                && first.applyTo() == second.applyTo()
+                && first.priority() == second.priority()
+                && PolicyValues.areEquivalent(first.definition(), second.definition());
     }
 }
