@@ -42,7 +42,9 @@ final class ApiEntryPoints {
 
     void assertDefinitionsAre(Topology topology) throws Exception {
         JsonNode plan = plan(topology.toFile());
-        assertThat(plan.path("changes")).as("the differences from the intended definitions").isEmpty();
+        assertThat(plan.path("changes"))
+                .as("the differences from the intended definitions")
+                .isEmpty();
         assertThat(plan.path("effects")).as("the effects of no change").isEmpty();
         assertThat(plan.path("kept")).as("the objects that should be gone").isEmpty();
     }
@@ -61,14 +63,20 @@ final class ApiEntryPoints {
         String path = pathOf(target);
         return Proposal.ofEffects(
                 EntryPoint.DELETION_API,
-                parse(vhost.get(path.replace("/api/", "/api/deletion-previews/")).path("effects")),
+                parse(vhost.get(path.replace("/api/", "/api/deletion-previews/"))
+                        .path("effects")),
                 () -> vhost.call("DELETE", path, ""));
     }
 
     private String pathOf(Definition target) {
         if (target instanceof Binding binding) {
             return vhost.path(
-                    "bindings", "e", binding.source(), binding.destinationKind(), binding.destination(), binding.propertiesKey());
+                    "bindings",
+                    "e",
+                    binding.source(),
+                    binding.destinationKind(),
+                    binding.destination(),
+                    binding.propertiesKey());
         }
         return target instanceof Queue queue
                 ? vhost.path("queues", queue.name())
@@ -77,14 +85,16 @@ final class ApiEntryPoints {
 
     private Proposal proposeImport(String file) throws Exception {
         String path = vhost.path("definitions");
-        List<SettingsChange> effects = parse(vhost.call("POST", path + "?dry-run=true", file).path("effects"));
+        List<SettingsChange> effects =
+                parse(vhost.call("POST", path + "?dry-run=true", file).path("effects"));
         return Proposal.ofEffects(EntryPoint.IMPORT_API, effects, () -> commit(path + "?report=true", file, effects));
     }
 
     private Proposal proposePlan(String file) throws Exception {
         JsonNode plan = plan(file);
         List<SettingsChange> effects = parse(plan.path("effects"));
-        String apply = vhost.path("definitions-apply") + "?prune=" + Change.PRUNED_KINDS + "&plan=" + plan.path("id").asString();
+        String apply = vhost.path("definitions-apply") + "?prune=" + Change.PRUNED_KINDS + "&plan="
+                + plan.path("id").asString();
         return Proposal.ofEffects(EntryPoint.PLAN_API, effects, () -> commit(apply, file, effects));
     }
 

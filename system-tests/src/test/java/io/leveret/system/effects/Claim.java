@@ -20,7 +20,8 @@ record Claim(String object, Behaviour behaviour, String reason) {
     static Set<Claim> allOf(List<SettingsChange> effects) {
         Set<Claim> claims = new LinkedHashSet<>();
         for (SettingsChange effect : effects) {
-            Behaviour behaviour = Behaviour.valueOf(String.valueOf(effect.behaviour()).toUpperCase(Locale.ROOT));
+            Behaviour behaviour =
+                    Behaviour.valueOf(String.valueOf(effect.behaviour()).toUpperCase(Locale.ROOT));
             for (String reason : BY_REASON.contains(behaviour) ? effect.reasons() : List.of("")) {
                 effect.names().forEach(name -> claims.add(new Claim(name, behaviour, reason)));
             }

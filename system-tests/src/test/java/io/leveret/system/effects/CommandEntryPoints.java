@@ -29,9 +29,12 @@ final class CommandEntryPoints {
         String vhost = change.before().vhost();
         Edit edit = change.onlyEdit().orElse(null);
         if (edit != null && edit.target() instanceof Policy policy) {
-            proposals.add(proposeWithDryRun(EntryPoint.POLICY_COMMAND, policyCommand(vhost, policy, edit.isDeletion())));
+            proposals.add(
+                    proposeWithDryRun(EntryPoint.POLICY_COMMAND, policyCommand(vhost, policy, edit.isDeletion())));
         }
-        String file = Files.writeString(cluster.directory().resolve(vhost + ".json"), change.after().toFile())
+        String file = Files.writeString(
+                        cluster.directory().resolve(vhost + ".json"),
+                        change.after().toFile())
                 .toString();
         if (change.canBeImported()) {
             proposals.add(proposeWithDryRun(EntryPoint.IMPORT_COMMAND, "import_definitions", file));
@@ -53,20 +56,28 @@ final class CommandEntryPoints {
             return new String[] {"clear_" + object, "-p", vhost, policy.name()};
         }
         return new String[] {
-            "set_" + object, "-p", vhost, "--priority=" + policy.priority(), "--apply-to=" + policy.applyTo(),
-            policy.name(), policy.pattern(), Topology.JSON.writeValueAsString(policy.keys())
+            "set_" + object,
+            "-p",
+            vhost,
+            "--priority=" + policy.priority(),
+            "--apply-to=" + policy.applyTo(),
+            policy.name(),
+            policy.pattern(),
+            Topology.JSON.writeValueAsString(policy.keys())
         };
     }
 
     private Proposal proposeWithDryRun(EntryPoint entryPoint, String... command) throws Exception {
-        String[] dryRun = Stream.concat(Stream.of(command), Stream.of("--dry-run")).toArray(String[]::new);
+        String[] dryRun =
+                Stream.concat(Stream.of(command), Stream.of("--dry-run")).toArray(String[]::new);
         return Proposal.ofLines(
                 entryPoint, effectLines(cluster.ctlOrFail(node, dryRun)), () -> cluster.ctlOrFail(node, command));
     }
 
     private static List<String> effectLines(String output) {
         return output.lines()
-                .filter(line -> Stream.of(Severity.values()).map(Severity::label).anyMatch(line::startsWith))
+                .filter(line ->
+                        Stream.of(Severity.values()).map(Severity::label).anyMatch(line::startsWith))
                 .toList();
     }
 }

@@ -38,7 +38,8 @@ final class ConsoleSession {
         List<String> effectLines() {
             return EFFECT.matcher(html)
                     .results()
-                    .map(effect -> unescape(effect.group(1).replaceAll("<[^>]*>", "")).strip())
+                    .map(effect ->
+                            unescape(effect.group(1).replaceAll("<[^>]*>", "")).strip())
                     .toList();
         }
 
@@ -47,7 +48,10 @@ final class ConsoleSession {
             Map<String, String> fields = new LinkedHashMap<>();
             for (Matcher form = FORM.matcher(html); form.find(); ) {
                 if (form.group(1).startsWith(action) && form.group().contains(text)) {
-                    HIDDEN_FIELD.matcher(form.group()).results().forEach(field -> fields.put(field.group(1), unescape(field.group(2))));
+                    HIDDEN_FIELD
+                            .matcher(form.group())
+                            .results()
+                            .forEach(field -> fields.put(field.group(1), unescape(field.group(2))));
                 }
             }
             return fields;
@@ -62,7 +66,11 @@ final class ConsoleSession {
         }
 
         private static String unescape(String text) {
-            return text.replace("&#39;", "'").replace("&quot;", "\"").replace("&lt;", "<").replace("&gt;", ">").replace("&amp;", "&");
+            return text.replace("&#39;", "'")
+                    .replace("&quot;", "\"")
+                    .replace("&lt;", "<")
+                    .replace("&gt;", ">")
+                    .replace("&amp;", "&");
         }
     }
 
@@ -117,7 +125,12 @@ final class ConsoleSession {
 
     private Page send(HttpRequest.Builder request) throws Exception {
         HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-        assertThat(response.statusCode()).as("%s: %s", response.uri(), response.body()).isEqualTo(200);
-        return new Page(response.uri(), response.body(), response.headers().firstValue("Refresh").isPresent());
+        assertThat(response.statusCode())
+                .as("%s: %s", response.uri(), response.body())
+                .isEqualTo(200);
+        return new Page(
+                response.uri(),
+                response.body(),
+                response.headers().firstValue("Refresh").isPresent());
     }
 }

@@ -67,7 +67,9 @@ final class EffectsRound {
             Observation observation = new VhostProbe(vhost).observe();
             Optional<Edit> undo = Optional.empty();
             for (int i = 0; i < CHANGES; i++) {
-                consumed = consumed.stream().filter(topology.queueNames()::contains).toList();
+                consumed = consumed.stream()
+                        .filter(topology.queueNames()::contains)
+                        .toList();
                 List<Edit> edits = undo.isPresent() && dice.isOneIn(4)
                         ? List.of(undo.get())
                         : generator.drawChange(topology, consumed);
@@ -82,7 +84,8 @@ final class EffectsRound {
     }
 
     /** Returns the observation after the change. */
-    private Observation check(Vhost vhost, Topology topology, List<Edit> edits, List<String> consumed, Observation before)
+    private Observation check(
+            Vhost vhost, Topology topology, List<Edit> edits, List<String> consumed, Observation before)
             throws Exception {
         VhostProbe probe = new VhostProbe(vhost);
         Map<String, Integer> replicas = probe.countReplicas();
@@ -102,7 +105,8 @@ final class EffectsRound {
             for (String queue : topology.queueNames()) {
                 if (!remaining.contains(queue)) {
                     Vhost.await("the consumers of " + queue + " are cancelled")
-                            .until(() -> Collections.frequency(cancelled, queue) == Collections.frequency(consumed, queue));
+                            .until(() ->
+                                    Collections.frequency(cancelled, queue) == Collections.frequency(consumed, queue));
                     expectation.requireIf(cancelled.contains(queue), queue, Behaviour.CONSUMERS_CANCELLED);
                     expectation.requireIf(filled.contains(queue), queue, Behaviour.MESSAGES_DELETED);
                     expectation.requireIf(!busy.contains(queue), queue, Behaviour.QUEUE_DELETED);
@@ -120,18 +124,25 @@ final class EffectsRound {
     }
 
     /** Waits for the changes of replicas that are claimed, because the cluster makes them in the background. */
-    private static Map<String, Integer> awaitReplicas(VhostProbe probe, Map<String, Integer> before, Set<Claim> claims) {
+    private static Map<String, Integer> awaitReplicas(
+            VhostProbe probe, Map<String, Integer> before, Set<Claim> claims) {
         List<String> changing = claims.stream()
                 .filter(claim -> claim.behaviour() == Behaviour.MORE_REPLICAS && before.get(claim.object()) < NODES)
                 .map(Claim::object)
                 .toList();
         return Vhost.await("the number of replicas of " + changing + " differs from " + before)
-                .until(probe::countReplicas, now -> changing.stream().noneMatch(queue -> now.get(queue).equals(before.get(queue))));
+                .until(
+                        probe::countReplicas,
+                        now -> changing.stream()
+                                .noneMatch(queue -> now.get(queue).equals(before.get(queue))));
     }
 
     /** Sometimes leaves a message in a queue that is about to be deleted. Returns the queues that hold one. */
     private List<String> fillQueueToDelete(Channel channel, List<Edit> edits, List<String> consumed) throws Exception {
-        if (edits.size() == 1 && edits.get(0).target() instanceof Queue queue && !consumed.contains(queue.name()) && dice.isOneIn(2)) {
+        if (edits.size() == 1
+                && edits.get(0).target() instanceof Queue queue
+                && !consumed.contains(queue.name())
+                && dice.isOneIn(2)) {
             channel.basicPublish("", queue.name(), new AMQP.BasicProperties(), new byte[0]);
             channel.waitForConfirmsOrDie();
             return channel.messageCount(queue.name()) > 0 ? List.of(queue.name()) : List.of();
@@ -144,8 +155,11 @@ final class EffectsRound {
         ApiEntryPoints api = new ApiEntryPoints(vhost);
         List<Proposal> proposals = new ArrayList<>(api.propose(change));
         List<SettingsChange> effects = Objects.requireNonNull(proposals.get(0).effects());
-        effects.forEach(effect -> note(effect.behaviour() + " " + effect.names() + effect.reasons(), effect.sentence()));
-        assertThat(effects).as("the order of the effects").isSortedAccordingTo(Comparator.comparing(SettingsChange::severity));
+        effects.forEach(
+                effect -> note(effect.behaviour() + " " + effect.names() + effect.reasons(), effect.sentence()));
+        assertThat(effects)
+                .as("the order of the effects")
+                .isSortedAccordingTo(Comparator.comparing(SettingsChange::severity));
         proposals.addAll(new CommandEntryPoints(cluster, dice.between(1, NODES)).propose(change));
         proposals.addAll(new PageEntryPoints(session, vhost.name()).propose(change));
         proposals.forEach(proposal -> proposal.assertReports(effects));

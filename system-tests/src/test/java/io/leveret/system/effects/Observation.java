@@ -22,7 +22,8 @@ record Observation(Map<String, QueueBehaviour> subjects, Map<String, Set<Route>>
     private static String describeDifferences(Map<String, ?> before, Map<String, ?> after) {
         return after.keySet().stream()
                 .filter(queue -> !after.get(queue).equals(before.get(queue)))
-                .map(queue -> "\n  " + queue + " before: " + before.get(queue) + "\n  " + queue + " after:  " + after.get(queue))
+                .map(queue -> "\n  " + queue + " before: " + before.get(queue) + "\n  " + queue + " after:  "
+                        + after.get(queue))
                 .collect(Collectors.joining());
     }
 
@@ -48,7 +49,11 @@ record Observation(Map<String, QueueBehaviour> subjects, Map<String, Set<Route>>
      * @param isHolding whether it has kept one to wait for a target
      */
     record QueueBehaviour(
-            int ttlHours, @Nullable Retention retention, Map<String, Fate> deadLetters, boolean isDiscardingForMissingTarget, boolean isHolding) {
+            int ttlHours,
+            @Nullable Retention retention,
+            Map<String, Fate> deadLetters,
+            boolean isDiscardingForMissingTarget,
+            boolean isHolding) {
         boolean refuses() {
             return retention != null && retention.overflow == Overflow.REFUSES;
         }

@@ -5,7 +5,9 @@ import static io.leveret.model.control.Behaviour.ALLOWS_MORE_DELIVERIES;
 import static io.leveret.model.control.Behaviour.ALTERNATE_GAINED;
 import static io.leveret.model.control.Behaviour.ALTERNATE_LOST;
 import static io.leveret.model.control.Behaviour.ALTERNATE_REDIRECTED;
+import static io.leveret.model.control.Behaviour.ALTERNATE_REMOVED;
 import static io.leveret.model.control.Behaviour.ALTERNATE_UNROUTABLE;
+import static io.leveret.model.control.Behaviour.DEAD_LETTERING_STOPPED;
 import static io.leveret.model.control.Behaviour.DEAD_LETTERS_AT_LEAST_ONCE;
 import static io.leveret.model.control.Behaviour.DEAD_LETTERS_AT_MOST_ONCE;
 import static io.leveret.model.control.Behaviour.DEAD_LETTERS_KEPT;
@@ -25,8 +27,6 @@ import static io.leveret.model.control.Behaviour.MORE_REPLICAS;
 import static io.leveret.model.control.Behaviour.ONLY_ROUTE_LOST;
 import static io.leveret.model.control.Behaviour.REFUSES_PUBLISHES;
 import static io.leveret.model.control.Behaviour.REFUSES_WHEN_FULL;
-import static io.leveret.model.control.Behaviour.DEAD_LETTERING_STOPPED;
-import static io.leveret.model.control.Behaviour.ALTERNATE_REMOVED;
 import static io.leveret.model.control.Behaviour.RETRY_DELAY_CHANGED;
 import static io.leveret.model.control.Behaviour.ROUTE_ADDED;
 import static io.leveret.model.control.Behaviour.ROUTE_LOST;
@@ -51,8 +51,10 @@ final class ObservedDifferences {
     }
 
     void compare(Observation before, Observation after) {
-        after.subjects().forEach((queue, now) -> compareQueue(queue, before.subjects().get(queue), now));
-        after.routes().forEach((queue, now) -> compareRoutes(queue, before.routes().get(queue), now));
+        after.subjects()
+                .forEach((queue, now) -> compareQueue(queue, before.subjects().get(queue), now));
+        after.routes()
+                .forEach((queue, now) -> compareRoutes(queue, before.routes().get(queue), now));
         for (String exchange : before.exchanges()) {
             expectation.requireIf(!after.exchanges().contains(exchange), exchange, EXCHANGE_DELETED);
             if (after.exchanges().contains(exchange) && TopologyGenerator.KEYED_EXCHANGES.contains(exchange)) {
@@ -92,7 +94,10 @@ final class ObservedDifferences {
                 || after.smallMessages() < before.smallMessages()
                 || after.largeMessages() < before.largeMessages();
         expectation.requireIf(isStricter && after.overflow() == Overflow.DROPS_OLDEST, queue, DROPS_OLDEST);
-        expectation.requireIf(isStricter && after.overflow() == Overflow.REFUSES, queue, before.overflow() == Overflow.DROPS_OLDEST ? REFUSES_PUBLISHES : REFUSES_WHEN_FULL);
+        expectation.requireIf(
+                isStricter && after.overflow() == Overflow.REFUSES,
+                queue,
+                before.overflow() == Overflow.DROPS_OLDEST ? REFUSES_PUBLISHES : REFUSES_WHEN_FULL);
         expectation.requireIf(
                 after.smallMessages() > before.smallMessages() || after.largeMessages() > before.largeMessages(),
                 queue,
@@ -124,16 +129,21 @@ final class ObservedDifferences {
             expectation.requireIf(true, new Claim(queue, DEAD_LETTERS_LOST, reason));
         } else {
             expectation.requireIf(
-                    !now.queues().containsAll(old.queues()) || !exchangesOf(now.addresses()).equals(exchangesOf(old.addresses())),
+                    !now.queues().containsAll(old.queues())
+                            || !exchangesOf(now.addresses()).equals(exchangesOf(old.addresses())),
                     new Claim(queue, DEAD_LETTERS_REDIRECTED, reason));
-            expectation.allowIf(!now.addresses().equals(old.addresses()), new Claim(queue, DEAD_LETTERS_REDIRECTED, reason));
+            expectation.allowIf(
+                    !now.addresses().equals(old.addresses()), new Claim(queue, DEAD_LETTERS_REDIRECTED, reason));
         }
     }
 
     /** If a refused message arrives nowhere, the probe cannot see whether the queue has tried to dead-letter it. */
     private void compareRefusedLetters(String queue, QueueBehaviour before, QueueBehaviour after) {
         Fate old = before.deadLetters().get("maxlen");
-        if (old != null && old.arrives() && after.refuses() && !after.deadLetters().containsKey("maxlen")) {
+        if (old != null
+                && old.arrives()
+                && after.refuses()
+                && !after.deadLetters().containsKey("maxlen")) {
             Claim lost = new Claim(queue, DEAD_LETTERS_LOST, "maxlen");
             expectation.requireIf(before.refuses(), lost);
             expectation.allowIf(true, lost);
@@ -149,14 +159,31 @@ final class ObservedDifferences {
         boolean isVisible = before.isTargetMissing() && after.isTargetMissing();
         expectation.requireIf(isVisible && !before.isHolding() && after.isHolding(), queue, DEAD_LETTERS_AT_LEAST_ONCE);
         expectation.requireIf(isVisible && before.isHolding() && !after.isHolding(), queue, DEAD_LETTERS_AT_MOST_ONCE);
-        expectation.allowIf(!before.isHolding() && !after.isDiscardingForMissingTarget(), queue, DEAD_LETTERS_AT_LEAST_ONCE);
-        expectation.allowIf(!before.isDiscardingForMissingTarget() && !after.isHolding(), queue, DEAD_LETTERS_AT_MOST_ONCE);
+        expectation.allowIf(
+                !before.isHolding() && !after.isDiscardingForMissingTarget(), queue, DEAD_LETTERS_AT_LEAST_ONCE);
+        expectation.allowIf(
+                !before.isDiscardingForMissingTarget() && !after.isHolding(), queue, DEAD_LETTERS_AT_MOST_ONCE);
     }
 
     private void allowWhatImmediateExpiryHides(String queue) {
-        expectation.allowIf(true, queue, DROPS_OLDEST, REFUSES_PUBLISHES, REFUSES_WHEN_FULL, HOLDS_MORE, DROPS_DUPLICATES, ACCEPTS_DUPLICATES);
-        expectation.allowIf(true, queue, DROPS_AFTER_RETRIES, LIMITS_DELIVERIES, ALLOWS_MORE_DELIVERIES, RETRY_DELAY_CHANGED);
-        expectation.allowIf(true, queue, DEAD_LETTERS_UNROUTABLE, DEAD_LETTERING_STOPPED, DEAD_LETTERS_AT_LEAST_ONCE, DEAD_LETTERS_AT_MOST_ONCE);
+        expectation.allowIf(
+                true,
+                queue,
+                DROPS_OLDEST,
+                REFUSES_PUBLISHES,
+                REFUSES_WHEN_FULL,
+                HOLDS_MORE,
+                DROPS_DUPLICATES,
+                ACCEPTS_DUPLICATES);
+        expectation.allowIf(
+                true, queue, DROPS_AFTER_RETRIES, LIMITS_DELIVERIES, ALLOWS_MORE_DELIVERIES, RETRY_DELAY_CHANGED);
+        expectation.allowIf(
+                true,
+                queue,
+                DEAD_LETTERS_UNROUTABLE,
+                DEAD_LETTERING_STOPPED,
+                DEAD_LETTERS_AT_LEAST_ONCE,
+                DEAD_LETTERS_AT_MOST_ONCE);
         for (String reason : DeadLetterView.REASONS) {
             for (Behaviour behaviour : Claim.BY_REASON) {
                 expectation.allowIf(!reason.equals("expired"), new Claim(queue, behaviour, reason));
@@ -176,14 +203,19 @@ final class ObservedDifferences {
         boolean isBehindAlternate = TopologyGenerator.isBehindAlternateExchange(queue);
         boolean hasLost = !after.containsAll(before);
         boolean hasGained = !before.containsAll(after);
-        expectation.requireIf(isBehindAlternate ? !exchangesOf(after).containsAll(exchangesOf(before)) : hasLost, queue, ROUTE_LOST);
-        expectation.requireIf(isBehindAlternate ? !exchangesOf(before).containsAll(exchangesOf(after)) : hasGained, queue, ROUTE_ADDED);
+        expectation.requireIf(
+                isBehindAlternate ? !exchangesOf(after).containsAll(exchangesOf(before)) : hasLost, queue, ROUTE_LOST);
+        expectation.requireIf(
+                isBehindAlternate ? !exchangesOf(before).containsAll(exchangesOf(after)) : hasGained,
+                queue,
+                ROUTE_ADDED);
     }
 
     private void compareAlternates(String exchange, Set<String> before, Set<String> after) {
         expectation.requireIf(!before.isEmpty() && after.isEmpty(), exchange, ALTERNATE_LOST);
         expectation.requireIf(before.isEmpty() && !after.isEmpty(), exchange, ALTERNATE_GAINED);
-        expectation.requireIf(!before.isEmpty() && !after.isEmpty() && !before.equals(after), exchange, ALTERNATE_REDIRECTED);
+        expectation.requireIf(
+                !before.isEmpty() && !after.isEmpty() && !before.equals(after), exchange, ALTERNATE_REDIRECTED);
         expectation.allowIf(after.isEmpty(), exchange, ALTERNATE_UNROUTABLE);
         expectation.allowIf(before.isEmpty() && after.isEmpty(), exchange, ALTERNATE_REMOVED);
     }

@@ -46,7 +46,8 @@ final class PageEntryPoints {
 
     private Proposal proposeInForm(Policy policy) throws Exception {
         String path = "/" + policy.collection();
-        Map<String, String> form = fields("name", policy.name(), "pattern", policy.pattern(), "apply-to", policy.applyTo());
+        Map<String, String> form =
+                fields("name", policy.name(), "pattern", policy.pattern(), "apply-to", policy.applyTo());
         form.put("priority", String.valueOf(policy.priority()));
         int row = 0;
         for (Map.Entry<String, Object> key : policy.keys().entrySet()) {
@@ -96,7 +97,9 @@ final class PageEntryPoints {
         String path = "/exchange/delete";
         Page page = session.get(path + "?in=" + vhost + "&name=" + ((Exchange) target).name());
         return Proposal.ofLines(
-                EntryPoint.DELETION_PAGE, page.effectLines(), () -> session.post(path, page.hiddenFields(path, "agreed")));
+                EntryPoint.DELETION_PAGE,
+                page.effectLines(),
+                () -> session.post(path, page.hiddenFields(path, "agreed")));
     }
 
     /** Posts a form that leads to a confirmation page. */

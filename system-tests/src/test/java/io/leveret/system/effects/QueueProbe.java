@@ -94,7 +94,8 @@ final class QueueProbe {
     QueueBehaviour toBehaviour(List<Arrival> arrivals) {
         Map<String, List<Arrival>> byReason = arrivals.stream()
                 .filter(arrival -> queue.equals(arrival.message.getProps().getAppId()))
-                .collect(Collectors.groupingBy(arrival -> arrival.message.getProps().getType()));
+                .collect(Collectors.groupingBy(
+                        arrival -> arrival.message.getProps().getType()));
         Map<String, Fate> fates = new TreeMap<>();
         causedReasons.forEach(reason -> fates.put(reason, toFate(reason, List.of())));
         byReason.forEach((reason, letters) -> fates.put(reason, toFate(reason, letters)));
@@ -105,14 +106,13 @@ final class QueueProbe {
         Set<String> queues = new TreeSet<>();
         Set<Route> addresses = new HashSet<>();
         for (Arrival letter : letters) {
-                GetResponse message = letter.message;
-                assertThat(message.getProps().getHeaders().get("x-first-death-reason"))
-                        .as("the reason of a dead letter of %s", queue)
-                        .hasToString(reason);
-                queues.add(letter.queue);
-                addresses.add(new Route(
-                        message.getEnvelope().getExchange(),
-                        message.getEnvelope().getRoutingKey()));
+            GetResponse message = letter.message;
+            assertThat(message.getProps().getHeaders().get("x-first-death-reason"))
+                    .as("the reason of a dead letter of %s", queue)
+                    .hasToString(reason);
+            queues.add(letter.queue);
+            addresses.add(new Route(
+                    message.getEnvelope().getExchange(), message.getEnvelope().getRoutingKey()));
         }
         return new Fate(queues, addresses);
     }
@@ -174,7 +174,8 @@ final class QueueProbe {
     }
 
     private boolean probeDeduplication() throws Exception {
-        Map<String, Object> key = Map.of("x-deduplication-header", UUID.randomUUID().toString());
+        Map<String, Object> key =
+                Map.of("x-deduplication-header", UUID.randomUUID().toString());
         publish(message("duplicate").headers(key), 0);
         publish(message("duplicate").headers(key), 0);
         return drain().size() == 1;
@@ -199,9 +200,12 @@ final class QueueProbe {
             if (fetchOutcomes().path("messages").asLong() == 0) {
                 return true;
             }
-            JsonNode id = vhost.call("POST", moves, Map.of("action", "delete", "filter", Map.of("state", "unacked"))).path("id");
+            JsonNode id = vhost.call("POST", moves, Map.of("action", "delete", "filter", Map.of("state", "unacked")))
+                    .path("id");
             JsonNode move = Vhost.await("the move ends")
-                    .until(() -> findMove(moves, id), progress -> !progress.path("state").asString().equals("running"));
+                    .until(
+                            () -> findMove(moves, id),
+                            progress -> !progress.path("state").asString().equals("running"));
             hasHeldDeadLetters |= move.path("moved").asLong() > 0;
             return false;
         });

@@ -21,7 +21,12 @@ final class SettingsGenerator {
     Map<String, Object> drawArguments() {
         Map<String, Object> keys = new TreeMap<>();
         List<Consumer<Map<String, Object>>> settings = List.of(
-                this::addLimit, this::addOverflow, this::addTtl, this::addDeadLettering, this::addRetry, this::addDeduplication);
+                this::addLimit,
+                this::addOverflow,
+                this::addTtl,
+                this::addDeadLettering,
+                this::addRetry,
+                this::addDeduplication);
         for (int i = dice.between(0, 3); i > 0; i--) {
             dice.oneOf(settings).accept(keys);
         }
@@ -81,7 +86,8 @@ final class SettingsGenerator {
     }
 
     private void addOverflow(Map<String, Object> keys) {
-        keys.put("overflow", dice.oneOf(List.of("drop-head", "reject-publish", "reject-publish", "reject-publish-dlx")));
+        keys.put(
+                "overflow", dice.oneOf(List.of("drop-head", "reject-publish", "reject-publish", "reject-publish-dlx")));
     }
 
     private void addTtl(Map<String, Object> keys) {

@@ -33,7 +33,8 @@ record Topology(String vhost, Set<Definition> definitions) {
         }
     }
 
-    record Policy(boolean isOperator, String name, String pattern, String applyTo, int priority, Map<String, Object> keys)
+    record Policy(
+            boolean isOperator, String name, String pattern, String applyTo, int priority, Map<String, Object> keys)
             implements Definition {
         /** Returns the first path segment of its API routes and pages. */
         String collection() {
@@ -75,7 +76,8 @@ record Topology(String vhost, Set<Definition> definitions) {
         if (edits.size() != 1 || !(edits.get(0).target() instanceof Policy policy)) {
             return Optional.empty();
         }
-        return Optional.of(findVersionOf(policy).map(old -> new Edit(false, old)).orElse(new Edit(true, policy)));
+        return Optional.of(
+                findVersionOf(policy).map(old -> new Edit(false, old)).orElse(new Edit(true, policy)));
     }
 
     Topology with(List<Edit> edits) {
@@ -134,7 +136,8 @@ record Topology(String vhost, Set<Definition> definitions) {
         }
         Policy policy = (Policy) definition;
         fields.put("name", policy.name());
-        fields.putAll(policy.isOperator() ? Map.of("component", "operator_policy", "value", policy.body()) : policy.body());
+        fields.putAll(
+                policy.isOperator() ? Map.of("component", "operator_policy", "value", policy.body()) : policy.body());
         return policy.isOperator() ? "parameters" : "policies";
     }
 

@@ -80,7 +80,9 @@ final class TopologyGenerator {
         }
         List<Edit> edits = new ArrayList<>();
         for (int wanted = dice.between(2, 4); edits.size() < wanted; ) {
-            Edit edit = dice.isOneIn(6) ? new Edit(false, drawBinding(dice.oneOf(KEYED_EXCHANGES))) : drawEdit(topology.with(edits));
+            Edit edit = dice.isOneIn(6)
+                    ? new Edit(false, drawBinding(dice.oneOf(KEYED_EXCHANGES)))
+                    : drawEdit(topology.with(edits));
             if (isPossibleInFile(edit, topology.with(edits), consumed)) {
                 edits.add(edit);
             }
@@ -139,7 +141,8 @@ final class TopologyGenerator {
     private Policy drawPolicy() {
         if (dice.isOneIn(8)) {
             String pattern = dice.oneOf(List.of("^in\\.", "^(in|dead)\\."));
-            return new Policy(false, "unroutable", pattern, "exchanges", dice.between(0, 3), settings.drawExchangeKeys());
+            return new Policy(
+                    false, "unroutable", pattern, "exchanges", dice.between(0, 3), settings.drawExchangeKeys());
         }
         boolean isOperator = dice.isOneIn(5);
         List<String> scopes = isOperator
@@ -162,6 +165,8 @@ final class TopologyGenerator {
                 policy.pattern(),
                 policy.applyTo(),
                 dice.isOneIn(3) ? dice.between(0, 3) : policy.priority(),
-                policy.applyTo().equals("exchanges") ? settings.drawExchangeKeys() : settings.drawKeys(policy.isOperator(), new TreeMap<>(policy.keys())));
+                policy.applyTo().equals("exchanges")
+                        ? settings.drawExchangeKeys()
+                        : settings.drawKeys(policy.isOperator(), new TreeMap<>(policy.keys())));
     }
 }

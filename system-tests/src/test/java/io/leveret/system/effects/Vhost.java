@@ -68,7 +68,9 @@ final class Vhost implements AutoCloseable {
     JsonNode call(String method, String path, Object body) throws IOException, InterruptedException {
         Answer response =
                 cluster.api(method, path, body instanceof String text ? text : Topology.JSON.writeValueAsString(body));
-        assertThat(response.status()).as("%s %s: %s", method, path, response.body()).isBetween(200, 299);
+        assertThat(response.status())
+                .as("%s %s: %s", method, path, response.body())
+                .isBetween(200, 299);
         return response.json();
     }
 

@@ -65,7 +65,9 @@ final class VhostProbe {
         List<Arrival> arrivals = new ArrayList<>();
         try (Channel channel = vhost.openChannel()) {
             for (String queue : queues) {
-                for (GetResponse next = channel.basicGet(queue, true); next != null; next = channel.basicGet(queue, true)) {
+                for (GetResponse next = channel.basicGet(queue, true);
+                        next != null;
+                        next = channel.basicGet(queue, true)) {
                     arrivals.add(new Arrival(queue, next));
                 }
             }
@@ -107,7 +109,8 @@ final class VhostProbe {
                             if (exchange.isEmpty()) {
                                 complete.add(queue);
                             } else {
-                                received.add(new Route(exchange, message.getEnvelope().getRoutingKey()));
+                                received.add(new Route(
+                                        exchange, message.getEnvelope().getRoutingKey()));
                             }
                         },
                         tag -> {});

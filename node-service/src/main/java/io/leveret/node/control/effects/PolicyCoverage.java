@@ -1,6 +1,5 @@
 package io.leveret.node.control.effects;
 
-import io.leveret.model.definition.PolicyValues;
 import io.leveret.model.control.Behaviour;
 import io.leveret.model.control.PolicyTie;
 import io.leveret.model.control.PolicyUsage;
@@ -8,6 +7,7 @@ import io.leveret.model.control.SettingsChange;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
+import io.leveret.model.definition.PolicyValues;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
