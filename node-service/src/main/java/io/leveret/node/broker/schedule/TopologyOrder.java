@@ -20,6 +20,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +46,9 @@ final class TopologyOrder {
     /** The new bindings by their source and key. */
     private final Map<String, Map<String, List<Node>>> bindings = new HashMap<>();
 
-    private final Map<String, List<String>> nextExchanges = new HashMap<>();
+    /** The exchanges to which each exchange is bound, by binding key. Filled on demand. */
+    private final Map<String, Map<String, List<String>>> nextExchanges = new HashMap<>();
+
     private final Map<Route, Node> routes = new HashMap<>();
     private final Deque<Route> unexplored = new ArrayDeque<>();
 
@@ -196,22 +200,27 @@ final class TopologyOrder {
         if (hasNewPolicy(exchange)) {
             node.add(Need.POLICY, policies);
         }
-        Map<String, List<Node>> byKey = bindings.getOrDefault(route.exchange, Map.of());
-        (route.key == null ? byKey.values() : List.of(byKey.getOrDefault(route.key, List.of())))
-                .forEach(sameKey -> sameKey.forEach(binding -> node.add(Need.REQUIRED, binding)));
-        nextExchanges(exchange).forEach(next -> node.add(Need.REQUIRED, route(next, route.key)));
+        select(bindings.getOrDefault(route.exchange, Map.of()), route.key)
+                .forEach(binding -> node.add(Need.REQUIRED, binding));
+        select(nextExchanges(exchange), route.key).forEach(next -> node.add(Need.REQUIRED, route(next, route.key)));
         addAlternateRoute(node, Need.REQUIRED, exchange, route.key);
     }
 
-    private List<String> nextExchanges(ExchangeDefinition exchange) {
+    private static <T> Stream<T> select(Map<String, List<T>> byKey, @Nullable String key) {
+        return key == null
+                ? byKey.values().stream().flatMap(List::stream)
+                : byKey.getOrDefault(key, List.of()).stream();
+    }
+
+    private Map<String, List<String>> nextExchanges(ExchangeDefinition exchange) {
         return nextExchanges.computeIfAbsent(
                 exchange.name().value(),
                 name -> after.bindingsFrom(exchange.name()).stream()
-                        .map(BindingDefinition::destination)
-                        .filter(destination -> destination.kind() == BindingDefinition.Kind.EXCHANGE)
-                        .map(BindingDefinition.Destination::name)
-                        .distinct()
-                        .toList());
+                        .filter(binding -> binding.destination().kind() == BindingDefinition.Kind.EXCHANGE)
+                        .collect(Collectors.groupingBy(
+                                BindingDefinition::bindingKey,
+                                Collectors.mapping(
+                                        binding -> binding.destination().name(), Collectors.toList()))));
     }
 
     private static void requireIfNew(Node node, @Nullable Node declaration) {
