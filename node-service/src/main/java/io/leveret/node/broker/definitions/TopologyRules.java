@@ -8,7 +8,6 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
-import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.node.broker.definitions.BindingOrder.Target;
@@ -103,8 +102,8 @@ final class TopologyRules {
             String diff = EquivalenceCheck.findDifference(current, queue);
             return diff == null ? Outcome.UNCHANGED : Outcome.refused(RefusalKind.PRECONDITION_FAILED, diff);
         }
-        long limit = maxQueues(edit, vhost);
-        if (limit >= 0 && isOverLimit(edit, queue, limit)) {
+        long limit = QueueLimit.of(inVhost(edit.parameters, vhost).get(VHOST_LIMITS));
+        if (limit != QueueLimit.NONE && isOverLimit(edit, queue, limit)) {
             return Outcome.refused(
                     RefusalKind.PRECONDITION_FAILED,
                     "cannot declare queue '" + queue.name().value() + "': queue limit in vhost '" + vhost + "' ("
@@ -191,15 +190,6 @@ final class TopologyRules {
         return target.kind() == Kind.QUEUE
                 ? queueNotFound(new QueueName(target.vhost(), target.name()))
                 : exchangeNotFound(new ExchangeName(target.vhost(), target.name()));
-    }
-
-    /** Returns the vhost's queue limit, or a negative number if there is none. */
-    private static long maxQueues(ImageEdit edit, VhostName vhost) {
-        ParameterDefinition limits = inVhost(edit.parameters, vhost).get(VHOST_LIMITS);
-        if (limits != null && limits.value() instanceof Map<?, ?> map && map.get("max-queues") instanceof Number max) {
-            return max.longValue();
-        }
-        return -1;
     }
 
     private static Outcome queueLocked(QueueName name) {

@@ -5,7 +5,7 @@ import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.PolicyReplacement;
-import java.util.Map;
+import io.leveret.node.broker.definitions.QueueLimit;
 import org.jspecify.annotations.Nullable;
 
 /** The position of a change in a {@link ChangeSchedule}. The constants are in order. Deterministic. */
@@ -74,10 +74,7 @@ enum Phase {
             return new Position(SHOVELS, null);
         }
         boolean isExceeded = parameter.component().equals(ParameterDefinition.VHOST_LIMITS)
-                && parameter.value() instanceof Map<?, ?> limits
-                && limits.get("max-queues") instanceof Number max
-                && max.longValue() >= 0
-                && max.longValue() < after.queues(parameter.vhost()).size();
+                && QueueLimit.isExceeded(parameter, after);
         return (isExceeded ? ATTRIBUTES : SETTINGS).in(parameter.vhost());
     }
 

@@ -12,16 +12,19 @@ import io.leveret.model.definition.PolicyValues;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Feature;
+import io.leveret.node.broker.definitions.QueueLimit;
 import io.leveret.node.broker.definitions.ReservedNames;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.resource.broker.PolicyResource;
 import io.leveret.node.control.resource.broker.RuntimeParameters;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -37,6 +40,7 @@ final class SettingsImportPlanner {
     private final ImportPlan plan;
     private final FeatureFlags flags;
     private final Map<VhostName, Object> limitParameters = new HashMap<>();
+    private final List<Runnable> deferredLimits = new ArrayList<>();
 
     SettingsImportPlanner(DefinitionsFile file, ImportPlan plan, FeatureFlags flags) {
         this.flags = flags;
@@ -52,8 +56,9 @@ final class SettingsImportPlanner {
         plan.planLastWins(file.entries("policies"), this::planPolicy);
     }
 
-    /** Plans shovels. They are planned last, because their notes depend on the queues. */
+    /** Plans the limits that could block the file's queues, and shovels, whose notes depend on the queues. */
     void planAfterQueues() {
+        deferredLimits.forEach(Runnable::run);
         plan.planLastWins(parameters(true), this::planShovel);
     }
 
@@ -115,11 +120,13 @@ final class SettingsImportPlanner {
             plan.add(entry, new DefinitionChange.PutOperatorPolicy(policy));
             return;
         }
-        plan.add(entry, RuntimeParameters.putChange(parameter));
-        RuntimeParameters.warnings(parameter).forEach(entry::addDifference);
         if (component.equals(VHOST_LIMITS)) {
             limitParameters.put(vhost, parameter.value());
+            planLimits(entry, parameter, plan::add);
+        } else {
+            plan.add(entry, RuntimeParameters.putChange(parameter));
         }
+        RuntimeParameters.warnings(parameter).forEach(entry::addDifference);
         Creator author = parameter.creator();
         if (author != null && author.hasInternalRights() && plan.image().user(author.name()) == null) {
             entry.addNote("it has no permissions, because its author '" + author + "' is not a user here");
@@ -197,9 +204,19 @@ final class SettingsImportPlanner {
                 entry.addNote("limits is ignored, because the file's vhost-limits parameter differs from it");
             }
         } else {
-            plan.addUpdate(
-                    entry,
-                    RuntimeParameters.putChange(RuntimeParameters.parse(vhost, VHOST_LIMITS, "limits", limits, null)));
+            planLimits(entry, RuntimeParameters.parse(vhost, VHOST_LIMITS, "limits", limits, null), plan::addUpdate);
+        }
+    }
+
+    /** A new or lower queue limit follows the queues, because the exported vhost may have had more than it allows. */
+    private void planLimits(
+            ImportEntry entry, ParameterDefinition limits, BiConsumer<ImportEntry, DefinitionChange> planner) {
+        Runnable step = () -> planner.accept(entry, RuntimeParameters.putChange(limits));
+        ParameterDefinition current = plan.image().parameter(limits.vhost(), VHOST_LIMITS, limits.name());
+        if (QueueLimit.of(limits) < QueueLimit.of(current)) {
+            deferredLimits.add(step);
+        } else {
+            step.run();
         }
     }
 

@@ -10,11 +10,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.UserName;
+import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.DelayQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -110,6 +112,23 @@ class ChangeScheduleTest {
         assertThat(ChangeSchedule.findEarlyQueues(WITH_QUEUE, changes)).isEmpty();
     }
 
+    /** Following every binding for every key would take quadratic memory, and join all loops into one. */
+    @Test
+    void retryLoopsThroughFurtherExchangesAreKeptApartByTheirKeys() {
+        List<DefinitionChange> changes = repeat(
+                2 * BatchSize.MAX_QUEUES,
+                i -> List.of(
+                        queue("q" + i, Map.of("x-dead-letter-exchange", "retry", "x-dead-letter-routing-key", "k" + i)),
+                        exchange("x" + i, "fanout", Map.of()),
+                        binding("x" + i, "q" + i, ""),
+                        binding("retry", BindingDefinition.Kind.EXCHANGE, "x" + i, "k" + i)));
+        DefinitionsImage before = applyAll(EMPTY_VHOST, List.of(exchange("retry", "direct", Map.of())));
+
+        assertThat(new ChangeSchedule(before, changes).batches().stream().flatMap(batch -> batch.groups().stream()))
+                .hasSize(2 * BatchSize.MAX_QUEUES)
+                .allMatch(loop -> loop.size() == 4);
+    }
+
     @Test
     void aPolicyFollowsTargetsThatAreTooManyForOneCommand() {
         List<DefinitionChange> changes = repeat(
@@ -174,5 +193,12 @@ class ChangeScheduleTest {
 
         assertThat(order(WITH_QUEUE, List.of(queue, limit.apply(2)))).containsExactly(limit.apply(2), queue);
         assertThat(order(WITH_QUEUE, List.of(queue, limit.apply(1)))).containsExactly(queue, limit.apply(1));
+
+        // Internal queues count while a new cluster, which has no feature flags yet, loads its definitions.
+        var delayed = (DefinitionChange.DeclareExchange)
+                exchange("later", "x-delayed-message", Map.of("x-delayed-type", "direct"));
+        DefinitionChange internal = new DefinitionChange.DeclareQueue(DelayQueue.of(delayed.exchange()), null);
+        assertThat(order(DefinitionsImage.EMPTY, List.of(Changes.vhost(), queue, internal, limit.apply(1))))
+                .endsWith(limit.apply(1));
     }
 }

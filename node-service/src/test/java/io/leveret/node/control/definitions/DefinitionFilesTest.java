@@ -252,13 +252,24 @@ class DefinitionFilesTest {
         Reply refused = post("", "14-not-a-hash");
         expect(400, "users[0].password_hash 'app': refused: not a hash", refused);
         expect(400, "vhost 'application' does not exist", refused);
-        expect(
-                400,
-                "queue limit",
-                post(
-                        "",
-                        "{'vhosts': [{'name': 'v', 'limits': [['max-queues', 0]]}], 'queues': [{'vhost': 'v', 'name': 'q'}]}"));
         assertThat(export()).isEqualTo(before);
+    }
+
+    @Test
+    void theExportOfAVhostThatExceedsItsQueueLimitCanBeRestored() throws Exception {
+        load("{'vhosts': [{'name': 'full', 'limits': [['max-queues', 1]]}], 'queues': [{'vhost': 'full', 'name': 'a'},"
+                + " {'vhost': 'full', 'name': 'b'}]}");
+        JsonNode backup = export();
+        expect(204, node.ask("DELETE", "/vhosts/full", ""));
+
+        expect(204, node.ask("POST", "/definitions", backup.toString()));
+
+        assertThat(export()).isEqualTo(backup);
+        String queue = "'queues': [{'vhost': 'full', 'name': 'c'}]";
+        expect(400, "queue limit", post("", "{" + queue + "}"));
+        assertThat(export()).isEqualTo(backup);
+        load("{'vhosts': [{'name': 'full', 'limits': {'max-queues': 3}}], " + queue + "}");
+        expect(200, node.get("/queues/full/c"));
     }
 
     @Test
