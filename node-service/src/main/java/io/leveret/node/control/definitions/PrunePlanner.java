@@ -23,6 +23,7 @@ import io.leveret.node.control.view.RoutingGraph;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -134,30 +135,51 @@ final class PrunePlanner {
                 .filter(queue -> !index.has("queues", vhost, queue))
                 .toList();
         List<String> surplus = kinds.contains("queues") ? unlisted : List.of();
-        Map<String, String> used = pruner.findUsed(vhost, surplus);
-        KeptPolicies policies = new KeptPolicies(index, imported, vhost, kinds);
         if (Stream.of("queues", "bindings", "exchanges").noneMatch(kinds::contains)) {
-            planSettings(vhost, policies);
+            planSettings(vhost, new KeptPolicies(index, imported, vhost, kinds));
             return;
         }
+        Map<String, String> staying = new HashMap<>(pruner.findUsed(vhost, surplus));
+        KeptPolicies policies;
         KeptRoutes routes;
         do {
-            routes = new KeptRoutes(index, imported, vhost, policies.matcher());
-            unlisted.stream()
-                    .filter(queue -> surplus.isEmpty() || used.containsKey(queue))
-                    .forEach(routes::addQueue);
-        } while (policies.releaseUnused(routes));
+            policies = new KeptPolicies(index, imported, vhost, kinds);
+            do {
+                routes = new KeptRoutes(index, imported, vhost, policies.matcher());
+                unlisted.stream()
+                        .filter(queue -> surplus.isEmpty() || staying.containsKey(queue))
+                        .forEach(routes::addQueue);
+            } while (policies.releaseUnused(routes));
+        } while (addUndeletableQueues(vhost, surplus, routes, staying));
 
         planSettings(vhost, policies);
         for (String queue : surplus) {
-            String reason = used.containsKey(queue) ? used.get(queue) : routes.reasonFor(RoutingGraph.queue(queue));
-            var deletion = new DefinitionChange.DeleteQueue(new QueueName(vhost, queue));
-            if (!removeOrKeep(describe("queue", queue, vhost), deletion, reason, routes)) {
-                routes.addQueue(queue);
-            }
+            add(
+                    describe("queue", queue, vhost),
+                    new DefinitionChange.DeleteQueue(new QueueName(vhost, queue)),
+                    staying.containsKey(queue) ? staying.get(queue) : routes.reasonFor(RoutingGraph.queue(queue)));
         }
         planBindings(vhost, routes);
         planExchanges(vhost, routes);
+    }
+
+    /** Adds the queues whose deletion would take along something that must stay. Returns whether there were any. */
+    private boolean addUndeletableQueues(
+            VhostName vhost, List<String> surplus, KeptRoutes routes, Map<String, String> staying) {
+        int count = staying.size();
+        DefinitionsImage trial = image;
+        for (String queue : surplus) {
+            if (!staying.containsKey(queue) && routes.reasonFor(RoutingGraph.queue(queue)) == null) {
+                var applied = new DefinitionChange.DeleteQueue(new QueueName(vhost, queue)).applyTo(trial);
+                String reason = checkCascade(applied.delta(), routes);
+                if (reason == null) {
+                    trial = applied.image();
+                } else {
+                    staying.put(queue, reason);
+                }
+            }
+        }
+        return staying.size() > count;
     }
 
     private void planSettings(VhostName vhost, KeptPolicies policies) {
@@ -294,14 +316,13 @@ final class PrunePlanner {
         }
     }
 
-    /** Like {@link #add}, but also keeps the object if one that must stay would go with it. Returns whether it goes. */
-    private boolean removeOrKeep(
+    /** Like {@link #add}, but also keeps the object if one that must stay would go with it. */
+    private void removeOrKeep(
             String description, DefinitionChange change, @Nullable String reasonToKeep, KeptRoutes routes) {
         String reason = reasonToKeep != null
                 ? reasonToKeep
                 : checkCascade(change.applyTo(image).delta(), routes);
         add(description, change, reason);
-        return reason == null;
     }
 
     private void remove(String description, DefinitionChange change, DefinitionChange.AppliedChange applied) {

@@ -148,6 +148,20 @@ class PruneRoutesTest extends PlanTestBase {
     }
 
     @Test
+    void queueThatStaysForItsAutoDeleteExchangeKeepsItsTargetAndPolicy() throws Exception {
+        channel.exchangeDeclare("events", "fanout", true, true, Map.of());
+        channel.queueDeclare("dead", true, false, false, Map.of());
+        queue("q", "events", Map.of());
+        load(policy("p", "'dead-letter-exchange':'','dead-letter-routing-key':'dead'"));
+
+        DefinitionsPlan plan = converge("/v?prune=queues,policies", NOTHING);
+
+        assertThat(plan.changes()).isEmpty();
+        assertThat(plan.kept())
+                .contains("queue 'q' in vhost 'v': the auto-delete exchange 'events' would be deleted with it");
+    }
+
+    @Test
     void keptDeadLetterQueueDoesNotKeepItsSources() throws Exception {
         publish(channel, "dead", 1);
         queue("q", "amq.fanout", Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "dead"));
