@@ -121,6 +121,7 @@ class DefinitionsPages {
     String apply(
             @RequestParam(defaultValue = "") String plan,
             @RequestParam(name = "upload", defaultValue = "") String id,
+            @RequestParam(defaultValue = "") String agreed,
             SignedInUser user,
             RedirectAttributes flash) {
         Upload upload = uploads.findLatest(
@@ -131,7 +132,7 @@ class DefinitionsPages {
             return refuse(REDIRECT, UNAVAILABLE, flash);
         }
         if (upload.hasPlan(plan)) {
-            return startStep(upload, Step.APPLY, () -> steps.apply(upload.source(), plan), flash);
+            return startStep(upload, Step.APPLY, () -> steps.apply(upload.source(), plan, agreed), flash);
         }
         return showCurrentStep(upload, flash);
     }

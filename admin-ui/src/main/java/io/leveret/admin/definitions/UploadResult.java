@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record UploadResult(
         @Nullable DefinitionsPlan plan, @Nullable ImportReport report, List<String> errors, boolean isOutcomeUnknown) {
+    /** The typical size of a record with a few short strings. */
+    static final int BYTES_PER_LINE = 256;
 
     static UploadResult of(DefinitionsPlan plan) {
         return new UploadResult(plan, null, List.of(), false);
@@ -40,6 +42,18 @@ public record UploadResult(
 
     static UploadResult unknown(String reason) {
         return new UploadResult(null, null, List.of(reason), true);
+    }
+
+    /** Estimates the heap that this result retains. With pruning, a tiny file can have a very large plan. */
+    long estimateBytes() {
+        long lines = errors.size() + effects().effects().size();
+        if (plan != null) {
+            lines += plan.kept().size() + plan.notes().size();
+            lines += plan.changes().stream()
+                    .mapToLong(change -> 1L + change.fields().size())
+                    .sum();
+        }
+        return (lines + (report == null ? 0 : report.objects().size())) * BYTES_PER_LINE;
     }
 
     public EffectList effects() {

@@ -30,7 +30,16 @@ final class UploadSteps {
         return run(() -> UploadResult.of(toPlanRequest(source).plan(queries)));
     }
 
-    UploadResult apply(Source source, String planId) {
+    /**
+     * Applies a plan unless its effects have grown. Its id does not cover the queues that clients have declared since.
+     *
+     * @param agreed empty for a script that has seen no effects
+     */
+    UploadResult apply(Source source, String planId, String agreed) {
+        return agreed.isEmpty() ? apply(source, planId) : ifCovered(plan(source), agreed, () -> apply(source, planId));
+    }
+
+    private UploadResult apply(Source source, String planId) {
         return run(() -> UploadResult.of(toPlanRequest(source).apply(commands, planId)));
     }
 
@@ -43,16 +52,19 @@ final class UploadSteps {
                 Json.parse(commands.apply(parse(source).importWithReport()).body()), ImportReport.class)));
     }
 
-    /** Imports a file unless its effects have grown since the dry run. Unlike a plan, an import has no id to check. */
+    /** Imports a file unless its effects have grown since the dry run. */
     UploadResult importIfCovered(Source source, String agreed) {
-        UploadResult preview = dryRun(source);
+        return ifCovered(dryRun(source), agreed, () -> importFile(source));
+    }
+
+    private static UploadResult ifCovered(UploadResult preview, String agreed, Supplier<UploadResult> change) {
         if (!preview.errors().isEmpty()) {
             return preview;
         }
         return preview.effects().isCoveredBy(agreed)
-                ? importFile(source)
+                ? change.get()
                 : UploadResult.failed(
-                        "Nothing was changed, because the effects have changed since the preview. Preview the import again.");
+                        "Nothing was changed, because the effects have changed since the preview. Review them again.");
     }
 
     private static PlanRequest toPlanRequest(Source source) {

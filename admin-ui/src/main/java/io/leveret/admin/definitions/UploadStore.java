@@ -30,7 +30,7 @@ import org.springframework.stereotype.Component;
 class UploadStore {
     static final int MAX_UPLOADS = 16;
 
-    /** The total size of the files. It exceeds the size of the largest file that the admin accepts. */
+    /** The total size of the files and their results. The latest upload is kept even if it is larger. */
     static final int MAX_TOTAL_BYTES = 48 << 20;
 
     static final Duration RETENTION = Duration.ofMinutes(30);
@@ -46,7 +46,7 @@ class UploadStore {
     /** The uploads by id, in the order of their last change. */
     private final Map<String, Entry> entries = new LinkedHashMap<>();
 
-    private record Entry(Upload upload, Instant changedAt) {}
+    private record Entry(Upload upload, Instant changedAt, long bytes) {}
 
     UploadStore(Clock clock) {
         SimpleAsyncTaskExecutor taskExecutor = new SimpleAsyncTaskExecutor("import-");
@@ -103,7 +103,9 @@ class UploadStore {
 
     private synchronized void put(Upload upload) {
         entries.remove(upload.id());
-        entries.put(upload.id(), new Entry(upload, clock.instant()));
+        UploadResult result = upload.result();
+        long bytes = upload.source().content().length + (result == null ? 0 : result.estimateBytes());
+        entries.put(upload.id(), new Entry(upload, clock.instant(), bytes));
         Iterator<Entry> oldestFirst = entries.values().iterator();
         while (entries.size() > 1 && (entries.size() > MAX_UPLOADS || totalBytes() > MAX_TOTAL_BYTES)) {
             oldestFirst.next();
@@ -112,8 +114,6 @@ class UploadStore {
     }
 
     private long totalBytes() {
-        return entries.values().stream()
-                .mapToLong(entry -> entry.upload.source().content().length)
-                .sum();
+        return entries.values().stream().mapToLong(Entry::bytes).sum();
     }
 }

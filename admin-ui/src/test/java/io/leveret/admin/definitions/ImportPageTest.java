@@ -182,6 +182,23 @@ class ImportPageTest extends AdminTest {
                 .contains("Imported a.json: 1 created");
     }
 
+    @Test
+    void doesNotApplyAPlanWhoseEffectsHaveGrownUnderTheSameId() throws Exception {
+        NODE.on("POST /definitions-apply?plan=1d", request -> FakeNode.json(200, planOf("1d", true)));
+        String upload = plan("1d");
+        String agreed = agreed(outcome(url(upload)));
+        var loss = new SettingsChange("/", "queue", "gained", 1, List.of("late"), List.of(), true, "It gains a TTL");
+        var grown = new DefinitionsPlan("1d", false, planOf("1d", false).changes(), List.of(loss), List.of(), List.of());
+        NODE.on("POST /definitions-plan", request -> FakeNode.json(200, grown));
+
+        browser.post(PAGE + "/apply", "plan=1d&upload=" + upload + "&agreed=" + agreed);
+        assertThat(outcome()).contains("effects have changed", "Plan again");
+        assertThat(NODE.changes()).noneMatch(change -> change.target().contains("apply"));
+
+        browser.post(PAGE + "/apply", "plan=1d&upload=" + upload + "&agreed=" + agreed(step(upload, "do=plan")));
+        assertThat(outcome()).contains("Applied: 1 created");
+    }
+
     private static void dryRunAffects(int count) {
         ImportReport report = ImportReport.of(false, REPORT.objects())
                 .withEffects(List.of(

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.definitions.Upload.Source;
 import io.leveret.admin.definitions.Upload.Step;
+import io.leveret.model.view.DefinitionsPlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -32,6 +35,19 @@ class UploadStoreTest {
         run("larger", UploadStore.MAX_TOTAL_BYTES / 2 + 1, () -> RESULT);
         assertThat(find("large")).isEmpty();
         assertThat(find("larger")).isPresent();
+    }
+
+    @Test
+    void countsTheLargePlanOfASmallFile() {
+        var removal = new DefinitionsPlan.PlannedChange("remove", "queue", "/", "q", List.of());
+        var removals = Collections.nCopies(UploadStore.MAX_TOTAL_BYTES / UploadResult.BYTES_PER_LINE / 2, removal);
+        UploadResult plan = UploadResult.of(new DefinitionsPlan("1d", false, removals, List.of(), List.of(), List.of()));
+
+        run("first", 1, () -> plan);
+        run("second", 1, () -> plan);
+
+        assertThat(find("first")).isEmpty();
+        assertThat(find("second")).isPresent();
     }
 
     @Test
