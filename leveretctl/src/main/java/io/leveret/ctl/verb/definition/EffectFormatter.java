@@ -1,5 +1,6 @@
 package io.leveret.ctl.verb.definition;
 
+import io.leveret.ctl.command.ControlCharacters;
 import io.leveret.model.control.SettingsChange;
 import io.leveret.model.control.Severity;
 import java.util.ArrayList;
@@ -39,7 +40,7 @@ enum EffectFormatter {
 
     private String line(SettingsChange effect) {
         String vhost = this == ANY_VHOST && !effect.vhost().isEmpty() ? " in vhost '" + effect.vhost() + "'" : "";
-        return effect.label() + vhost + ": " + effect.sentence() + "." + names(effect);
+        return ControlCharacters.escapeCell(effect.label() + vhost + ": " + effect.sentence() + "." + names(effect));
     }
 
     private static String names(SettingsChange effect) {

@@ -4,6 +4,7 @@ import io.leveret.ctl.client.ControlClient;
 import io.leveret.ctl.client.ControlClient.Response;
 import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
+import io.leveret.ctl.command.ControlCharacters;
 import io.leveret.ctl.command.Group;
 import io.leveret.ctl.command.Invocation;
 import io.leveret.ctl.command.Option;
@@ -133,8 +134,8 @@ public final class PlanVerbs {
             call.print(change.line());
             change.fields().forEach(field -> call.print("    " + field.line()));
         }
-        plan.kept().forEach(line -> call.print("keep " + line));
-        plan.unmanaged().forEach(line -> call.print("Not managed: " + line + "."));
+        plan.kept().forEach(line -> call.print("keep " + ControlCharacters.escapeCell(line)));
+        plan.unmanaged().forEach(line -> call.print("Not managed: " + ControlCharacters.escapeCell(line) + "."));
         plan.notes().forEach(line -> call.print("Note: " + line));
         EffectFormatter.ANY_VHOST.lines(plan.effects()).forEach(call::print);
         call.print(plan.changes().isEmpty() ? "No changes." : "Plan " + plan.id() + ": " + plan.summary() + ".");

@@ -122,7 +122,8 @@ final class PolicyPreviews {
         boolean isOutranked =
                 preview.path("matched").asInt(0) > 0 && preview.path("applied").asInt(0) == 0;
         if (isOutranked && priority.isNumber()) {
-            lines.add("With --priority " + priority.asInt() + ", the policy applies to all queues that it matches.");
+            lines.add("With --priority " + priority.asInt() + ", it would apply to all queues that it matches,"
+                    + " but displace their policy unless it inherits. Check that with --dry-run.");
         }
         return lines;
     }

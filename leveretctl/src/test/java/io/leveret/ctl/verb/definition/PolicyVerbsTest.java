@@ -100,7 +100,7 @@ class PolicyVerbsTest extends CtlTest {
                 Loses messages: 12 queues will drop their oldest messages. (a, b and 10 more)
                 Does not apply: Policy 'p' applies to none of 3 queues.
                 Information: The leader of 'q' moves.
-                With --priority 2, the policy applies to all queues that it matches.
+                With --priority 2, it would apply to all queues that it matches, but displace their policy unless it inherits. Check that with --dry-run.
                 q: [a, b] -> [a]
                 """;
 
@@ -211,6 +211,14 @@ class PolicyVerbsTest extends CtlTest {
         assertThat(run("clear_policy", "-q", "p"))
                 .isEqualTo(
                         new Run(0, "", "Warning: The effects are unknown, because the preview failed: too costly\n"));
+    }
+
+    @Test
+    void aLineFeedInANameDoesNotSplitAnEffect() {
+        answers.put("PUT /policies/%2F/p", "204");
+        answers.put("POST /policies/preview", "200 {\"changes\":[" + EFFECTS.replace("\"b\"", "\"b\\nc\"") + "]}");
+
+        assertThat(run("set_policy", "-q", "p", "q", "{}").err()).isEqualTo(WARNINGS.replace("a, b", "a, b\\012c"));
     }
 
     @Test
