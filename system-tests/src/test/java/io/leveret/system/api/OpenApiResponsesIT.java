@@ -89,6 +89,7 @@ class OpenApiResponsesIT {
             document = cluster.get("/api/openapi.json");
             Stream.of("node", "nodes/name", "healthchecks/name", "reset/name")
                     .forEach(key -> variables.put(key, cluster.nodeName(1)));
+            variables.put("deletion-previews/exchange", "amq.topic");
             variables.put("port", String.valueOf(cluster.amqpPort(1)));
 
             migrateFrom(other);

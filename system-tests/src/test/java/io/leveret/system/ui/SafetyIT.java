@@ -95,7 +95,7 @@ class SafetyIT {
         operator.opens("/policies?in=%2F&edit=seed");
         operator.enters("Pattern", QUEUE);
         assertThat(operator.reads(".preview", "1 queue will have a mirror without the backlog"))
-                .doesNotContain("to copy", "No queue loses", "dropped");
+                .doesNotContain("to copy", "finds no effect", "dropped");
         operator.picture("safety-preview");
         assertThat(cluster.ctl(1, "set_policy", "seed", QUEUE, "{\"ha-mode\":\"all\"}")
                         .err())
