@@ -53,7 +53,7 @@ final class PolicyDeleter {
         static Forecast fetch(BrokerQueries queries, Call<PolicyPreview> call, boolean isDeletion) {
             try {
                 PolicyPreview preview = queries.get(call);
-                return new Forecast(preview, LegacyEffects.complete(preview, isDeletion));
+                return new Forecast(preview, EffectList.of(preview, isDeletion));
             } catch (BrokerRefusedException e) {
                 return new Forecast(null, EffectList.unknown(e));
             }

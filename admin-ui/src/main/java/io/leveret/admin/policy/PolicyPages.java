@@ -235,7 +235,6 @@ class PolicyPages {
     /** Adds the confirmation to the page and returns true, unless the draft needs none or the user has given it. */
     private boolean prompt(PolicyDraft draft, String agreed, Model model) {
         boolean collectsAllReasons = createsQueue(model)
-                && draft.isNew()
                 && draft.form().has(PolicyKey.DELIVERY_LIMIT)
                 && fetchUnavailableKeys().contains(PolicyKey.DEAD_LETTER_REASONS)
                 && !draft.form().has(PolicyKey.DEAD_LETTER_REASONS);

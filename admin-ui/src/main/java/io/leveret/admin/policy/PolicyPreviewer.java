@@ -41,7 +41,7 @@ record PolicyPreviewer(BrokerQueries queries, PolicyOperations operations, boole
         }
         try {
             PolicyPreview preview = queries.get(operations.preview.at().withBody(body));
-            return new PolicyDraft(form, isOpen, names, preview, LegacyEffects.complete(preview, false));
+            return new PolicyDraft(form, isOpen, names, preview, EffectList.of(preview, false));
         } catch (BrokerRefusedException e) {
             if (e.status() == 400) {
                 throw e;

@@ -8,6 +8,7 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Json;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.control.DeletionPreview;
+import io.leveret.model.control.LegacyEffects;
 import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.SettingsChange;
 import java.nio.charset.StandardCharsets;
@@ -60,11 +61,8 @@ public record EffectList(List<SettingsChange> effects, int omitted, String unkno
         return new EffectList(effects, 0, "");
     }
 
-    public static EffectList of(PolicyPreview preview) {
-        List<SettingsChange> changes = preview.changes();
-        return changes == null
-                ? unknown("The node runs an earlier release, which does not report them.")
-                : new EffectList(changes, preview.changesOmitted(), "");
+    public static EffectList of(PolicyPreview preview, boolean isDeletion) {
+        return new EffectList(LegacyEffects.complete(preview, isDeletion), preview.changesOmitted(), "");
     }
 
     public static EffectList unknown(String reason) {

@@ -178,6 +178,17 @@ class QuestionsTest extends WithoutBrowserTest {
     }
 
     @Test
+    void anUnchangedPolicyThatIsPartlyOutrankedIsSavedUnprompted() throws Exception {
+        NODE.on(
+                "POST /policies/preview",
+                request -> FakeNode.json(
+                        200, Map.of("matched", 39, "applied", 35, "winning_priority", 2, "changes", List.of(), "ties", List.of(), "queues", List.of())));
+
+        assertThat(click(POLICY + "&do=preview").body()).doesNotContain("release before 1.4.0", "will not get");
+        assertThat(page(click(POLICY + "&do=save"))).contains("Policy p is saved.");
+    }
+
+    @Test
     void confirmingOneEffectOfAPolicyDoesNotCoverAnother() throws Exception {
         String restore = "/policies?in=/&restore=p&version=%7B%7D";
         previewFinds(effect("refuses_publishes", Severity.OUTAGE, 2));
@@ -205,9 +216,10 @@ class QuestionsTest extends WithoutBrowserTest {
         previewFinds();
 
         assertThat(click(POLICY + "&add=RETRY").body()).contains("The task omits <code>dead-letter-reasons");
-        assertThat(click(POLICY + "&key2=delivery-limit&value2=5&create-queue=on&do=save")
-                        .body())
-                .contains("needs your confirmation", "will also go to the dead-letter queue");
+        for (String form : List.of(POLICY, POLICY.replace("name=p", "name=ttl"))) {
+            assertThat(click(form + "&key2=delivery-limit&value2=5&create-queue=on&do=save").body())
+                    .contains("needs your confirmation", "will also go to the dead-letter queue");
+        }
     }
 
     private static SettingsChange effect(String behaviour, Severity severity, int count) {

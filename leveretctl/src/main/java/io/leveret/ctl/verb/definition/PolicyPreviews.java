@@ -8,13 +8,17 @@ import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.PolicyOperations;
 import io.leveret.model.control.Behaviour;
+import io.leveret.model.control.LegacyEffects;
+import io.leveret.model.control.PolicyPreview;
 import io.leveret.model.control.SettingsChange;
 import io.leveret.model.control.Severity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.MissingNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -67,16 +71,15 @@ final class PolicyPreviews {
             return Result.failed("failed: " + response.reason());
         }
         JsonNode preview = response.body();
-        // Mapping to records starts Jackson's mapper, which takes longer than the rest of the command.
-        Stream<JsonNode> changes = preview.path("changes").values().stream()
-                .filter(change -> !change.path("severity").asString("").equals(Severity.INFO.code()));
-        List<String> warnings = new ArrayList<>(EffectFormatter.ONE_VHOST.warnings(toEffects(changes)));
+        List<SettingsChange> effects = toEffects(
+                request, preview, change -> !change.path("severity").asString("").equals(Severity.INFO.code()));
+        List<String> warnings = new ArrayList<>(EffectFormatter.ONE_VHOST.warnings(effects));
         warnings.addAll(remarks(preview));
         return new Result(warnings, preview);
     }
 
     /** Formats the result of a dry run. */
-    static String format(JsonNode preview) {
+    static String format(Call<?> request, JsonNode preview) {
         List<String> lines = new ArrayList<>();
         lines.add("Queues that match: " + preview.path("matched").asLong(0));
         lines.add(
@@ -87,7 +90,7 @@ final class PolicyPreviews {
                 lines.add(entry.getValue() + ": " + count);
             }
         }
-        lines.addAll(EffectFormatter.ONE_VHOST.lines(toEffects(preview.path("changes").values().stream())));
+        lines.addAll(EffectFormatter.ONE_VHOST.lines(toEffects(request, preview, change -> true)));
         lines.addAll(remarks(preview));
         for (JsonNode queue : preview.path("queues")) {
             lines.add(ValueFormatter.toPlainText(queue.path("name")) + ": "
@@ -97,8 +100,20 @@ final class PolicyPreviews {
         return String.join("\n", lines);
     }
 
-    private static List<SettingsChange> toEffects(Stream<JsonNode> changes) {
-        return changes.map(change -> ControlClient.JSON.treeToValue(change, SettingsChange.class))
+    /** Maps only the needed effects of a current node, because starting the mapper takes longer than the command. */
+    private static List<SettingsChange> toEffects(Call<?> request, JsonNode preview, Predicate<JsonNode> isNeeded) {
+        if (!preview.hasNonNull("winning_priority") && preview.path("changes").findValue("behaviour") == null) {
+            // Earlier releases lack some of the counters.
+            PolicyPreview mapped = JsonMapper.shared()
+                    .readerFor(PolicyPreview.class)
+                    .without(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    .readValue(preview);
+            boolean isDeletion = request.body() == null;
+            return LegacyEffects.complete(mapped, isDeletion);
+        }
+        return preview.path("changes").values().stream()
+                .filter(isNeeded)
+                .map(change -> ControlClient.JSON.treeToValue(change, SettingsChange.class))
                 .toList();
     }
 

@@ -121,7 +121,7 @@ public final class PolicyVerbs {
         if (call.has("dry-run")) {
             JsonNode result = call.request(preview).bodyOrThrow(ifMissing);
             call.printInfo("Dry run: nothing was changed.");
-            call.printResult(PolicyPreviews.format(result), result);
+            call.printResult(PolicyPreviews.format(preview, result), result);
             return result;
         }
         PolicyPreviews.Result result = PolicyPreviews.fetch(call, preview);

@@ -222,10 +222,20 @@ class PolicyVerbsTest extends CtlTest {
     }
 
     @Test
+    void printsWhatAnEarlierReleaseReportsOnlyAsCounters() {
+        answers.put("PUT /policies/%2F/p", "204");
+        answers.put("POST /policies/preview", "200 {\"changes\":[],\"blocked\":2,\"unsynchronised\":1,\"queues\":[]}");
+        String[] effects = {"2 queues will nack publishes", "1 queue will have unsynchronised mirrors"};
+
+        assertThat(run("set_policy", "p", "q", "{}").err()).contains(effects);
+        assertThat(run("set_policy", "--dry-run", "p", "q", "{}").out()).contains(effects);
+    }
+
+    @Test
     void saysWhatAnEarlierReleaseCannotReport() {
         answers.put("PUT /policies/%2F/p", "204");
         answers.put("POST /policies/preview", """
-                200 {"changes":[{"vhost":"/","risky":true,"count":1,"names":["q"],"sentence":"1 queue loses ha-mode"}]}""");
+                200 {"changes":[{"vhost":"/","risky":true,"count":1,"names":["q"],"keys":[],"sentence":"1 queue loses ha-mode"}]}""");
 
         assertThat(run("set_policy", "-q", "p", "q", "{}").err())
                 .startsWith("Warning: Risk: 1 queue loses ha-mode. (q)\n")

@@ -1,27 +1,24 @@
-package io.leveret.admin.policy;
+package io.leveret.model.control;
 
-import io.leveret.admin.web.page.EffectList;
-import io.leveret.admin.web.text.Formats;
-import io.leveret.model.control.PolicyPreview;
-import io.leveret.model.control.PolicyTie;
-import io.leveret.model.control.SettingsChange;
-import io.leveret.model.control.Severity;
 import io.leveret.model.definition.PolicyKey;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 
 /** Completes the effects from a node before release 1.4.0, which reports some of them only as counters. */
-final class LegacyEffects {
+public final class LegacyEffects {
     private final List<SettingsChange> effects = new ArrayList<>();
 
     private LegacyEffects() {}
 
     /** Returns the effects of saving or deleting a policy, worst first. Those of a current node are unchanged. */
-    static EffectList complete(PolicyPreview preview, boolean isDeletion) {
-        if (preview.changes() != null && preview.changes().stream().anyMatch(change -> change.behaviour() != null)) {
-            return EffectList.of(preview);
+    public static List<SettingsChange> complete(PolicyPreview preview, boolean isDeletion) {
+        List<SettingsChange> changes = Objects.requireNonNullElse(preview.changes(), List.of());
+        // A current node reports no effect for an unchanged policy, even if its counters show that it is outranked.
+        if (preview.winningPriority() != null || changes.stream().anyMatch(change -> change.behaviour() != null)) {
+            return changes;
         }
         LegacyEffects list = new LegacyEffects();
         if (preview.changes() == null) {
@@ -32,11 +29,8 @@ final class LegacyEffects {
             list.add(Severity.LESS_PROTECTION, preview.weakened(), "will have less safe mirroring settings");
             list.add(Severity.INFO, preview.applied(), isDeletion ? "will lose this policy" : "will have this policy");
         } else {
-            list.effects.addAll(preview.changes());
-            list.add(
-                    Severity.OUTAGE,
-                    countRefusing(preview.changes()),
-                    "may refuse publishes instead of dropping the oldest");
+            list.effects.addAll(changes);
+            list.add(Severity.OUTAGE, countRefusing(changes), "may refuse publishes instead of dropping the oldest");
         }
         list.add(
                 Severity.OUTAGE,
@@ -49,14 +43,14 @@ final class LegacyEffects {
                 Objects.requireNonNullElse(preview.unsynchronised(), 0),
                 "will have unsynchronised mirrors, because ha-sync-mode is manual");
         int ignoring = isDeletion ? 0 : preview.matched() - preview.applied();
-        List<PolicyTie> ties = isDeletion ? List.of() : preview.ties();
+        List<PolicyTie> ties = isDeletion ? List.of() : Objects.requireNonNullElse(preview.ties(), List.of());
         list.add(Severity.INEFFECTIVE, ignoring, "will not get this policy, because another has priority");
         ties.forEach(tie -> list.add(
                 Severity.INEFFECTIVE,
                 tie.queues(),
                 "will also match " + tie.with() + " at the same priority, where " + tie.applies() + " wins by name"));
         list.effects.sort(Comparator.comparing(SettingsChange::severity));
-        return new EffectList(list.effects, preview.changesOmitted(), "");
+        return List.copyOf(list.effects);
     }
 
     private static int countRefusing(List<SettingsChange> changes) {
@@ -74,7 +68,7 @@ final class LegacyEffects {
 
     private void add(Severity severity, int count, String kind, String predicate) {
         if (count > 0) {
-            String sentence = Formats.count(count, kind) + " " + predicate;
+            String sentence = String.format(Locale.ROOT, "%,d %s %s", count, count == 1 ? kind : kind + "s", predicate);
             // The predicate stands in for the code, so that a confirmation distinguishes these effects.
             effects.add(new SettingsChange(
                     "",
