@@ -188,7 +188,8 @@ class ImportPageTest extends AdminTest {
         String upload = plan("1d");
         String agreed = agreed(outcome(url(upload)));
         var loss = new SettingsChange("/", "queue", "gained", 1, List.of("late"), List.of(), true, "It gains a TTL");
-        var grown = new DefinitionsPlan("1d", false, planOf("1d", false).changes(), List.of(loss), List.of(), List.of());
+        var grown =
+                new DefinitionsPlan("1d", false, planOf("1d", false).changes(), List.of(loss), List.of(), List.of());
         NODE.on("POST /definitions-plan", request -> FakeNode.json(200, grown));
 
         browser.post(PAGE + "/apply", "plan=1d&upload=" + upload + "&agreed=" + agreed);

@@ -41,7 +41,8 @@ class UploadStoreTest {
     void countsTheLargePlanOfASmallFile() {
         var removal = new DefinitionsPlan.PlannedChange("remove", "queue", "/", "q", List.of());
         var removals = Collections.nCopies(UploadStore.MAX_TOTAL_BYTES / UploadResult.BYTES_PER_LINE / 2, removal);
-        UploadResult plan = UploadResult.of(new DefinitionsPlan("1d", false, removals, List.of(), List.of(), List.of()));
+        UploadResult plan =
+                UploadResult.of(new DefinitionsPlan("1d", false, removals, List.of(), List.of(), List.of()));
 
         run("first", 1, () -> plan);
         run("second", 1, () -> plan);

@@ -182,7 +182,20 @@ class QuestionsTest extends WithoutBrowserTest {
         NODE.on(
                 "POST /policies/preview",
                 request -> FakeNode.json(
-                        200, Map.of("matched", 39, "applied", 35, "winning_priority", 2, "changes", List.of(), "ties", List.of(), "queues", List.of())));
+                        200,
+                        Map.of(
+                                "matched",
+                                39,
+                                "applied",
+                                35,
+                                "winning_priority",
+                                2,
+                                "changes",
+                                List.of(),
+                                "ties",
+                                List.of(),
+                                "queues",
+                                List.of())));
 
         assertThat(click(POLICY + "&do=preview").body()).doesNotContain("release before 1.4.0", "will not get");
         assertThat(page(click(POLICY + "&do=save"))).contains("Policy p is saved.");
@@ -217,7 +230,8 @@ class QuestionsTest extends WithoutBrowserTest {
 
         assertThat(click(POLICY + "&add=RETRY").body()).contains("The task omits <code>dead-letter-reasons");
         for (String form : List.of(POLICY, POLICY.replace("name=p", "name=ttl"))) {
-            assertThat(click(form + "&key2=delivery-limit&value2=5&create-queue=on&do=save").body())
+            assertThat(click(form + "&key2=delivery-limit&value2=5&create-queue=on&do=save")
+                            .body())
                     .contains("needs your confirmation", "will also go to the dead-letter queue");
         }
     }

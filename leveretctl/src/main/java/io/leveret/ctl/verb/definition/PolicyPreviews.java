@@ -72,7 +72,9 @@ final class PolicyPreviews {
         }
         JsonNode preview = response.body();
         List<SettingsChange> effects = toEffects(
-                request, preview, change -> !change.path("severity").asString("").equals(Severity.INFO.code()));
+                request,
+                preview,
+                change -> !change.path("severity").asString("").equals(Severity.INFO.code()));
         List<String> warnings = new ArrayList<>(EffectFormatter.ONE_VHOST.warnings(effects));
         warnings.addAll(remarks(preview));
         return new Result(warnings, preview);
