@@ -46,6 +46,7 @@ public final class DefinitionsFile {
 
     private enum Purpose {
         IMPORT,
+        REPORTED_IMPORT,
         PLAN,
         MIGRATION
     }
@@ -134,6 +135,17 @@ public final class DefinitionsFile {
         return this;
     }
 
+    /** Marks the file as an import whose report is returned to the user. */
+    DefinitionsFile forReport() {
+        purpose = Purpose.REPORTED_IMPORT;
+        return this;
+    }
+
+    /** Whether the user gets the effects of the changes, in addition to the notes. */
+    boolean reportsEffects() {
+        return purpose == Purpose.REPORTED_IMPORT || purpose == Purpose.PLAN;
+    }
+
     boolean isForPlan() {
         return purpose == Purpose.PLAN;
     }
@@ -151,7 +163,7 @@ public final class DefinitionsFile {
         return !entry.isOmitted()
                 && switch (purpose) {
                     case MIGRATION -> true;
-                    case IMPORT -> !isFromLeveret && !entry.isUnchanged();
+                    case IMPORT, REPORTED_IMPORT -> !isFromLeveret && !entry.isUnchanged();
                     case PLAN -> namesExporter && !isFromLeveret && !entry.isUnchanged();
                 };
     }

@@ -121,15 +121,18 @@ public final class DefinitionsResource {
 
     private HandlerResponse importAll(
             ControlRequest request, @Nullable VhostName vhost, BiConsumer<Integer, Integer> progress) {
+        boolean isDryRun = request.flag("dry-run");
+        boolean includeReport = isDryRun || request.flag("report");
         DefinitionsFile definitions = new DefinitionsFile(vhost).add("", parse(request));
+        if (includeReport) {
+            definitions.forReport();
+        }
         resources.requireWritable();
         DefinitionsImport plan = localDefinitions
                 .get()
                 .planImport(
                         request.flag("restore") ? definitions : definitions.skipReservedQueues(),
                         request.permissionHolder());
-        boolean isDryRun = request.flag("dry-run");
-        boolean includeReport = isDryRun || request.flag("report");
         if (plan.hasRefusedEntries()) {
             ImportReport report = plan.report();
             ControlApiException refusal = ControlApiException.badRequest(String.join("\n", report.faults()));

@@ -57,7 +57,7 @@ final class ImportNotes {
         imported("parameters").forEach(this::checkParameter);
         imported("policies").forEach(entry -> checkPolicyKeys(entry, image.policies(entry.vhost())));
         imported("queues").forEach(this::checkQueue);
-        checkPolicyMatches(file.entries("policies"), image);
+        checkPolicyMatches();
         PatternReview.addNotes(file);
         new PolicyReview(file, image, cluster).notes(MissingNode.getInstance()).forEach(ImportEntry::addNote);
     }
@@ -198,10 +198,10 @@ final class ImportNotes {
         }
     }
 
-    /** Adds a note to each policy that matches no queue, or that ties on priority with another policy. */
-    private static void checkPolicyMatches(List<ImportEntry> policies, DefinitionsImage image) {
-        policies.stream()
-                .filter(entry -> !entry.isOmitted())
+    /** Adds a note to each policy that matches no queue or ties on priority, unless an effect reports that. */
+    private void checkPolicyMatches() {
+        imported("policies")
+                .filter(entry -> entry.isUnchanged() || !file.reportsEffects())
                 .collect(Collectors.groupingBy(ImportEntry::vhost))
                 .forEach((vhost, entries) -> checkPolicyMatches(entries, image, vhost));
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.control.Behaviour;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.view.ImportReport;
@@ -141,22 +142,29 @@ class DefinitionFilesTest {
 
     @Test
     void policiesThatCostMirrorsAreNoted() throws Exception {
-        assertThat(remarks("01-mirrored-3.8"))
+        ImportReport report = load("01-mirrored-3.8");
+        assertThat(report.effects())
+                .anyMatch(effect ->
+                        effect.has(Behaviour.POLICY_TIE) && effect.names().contains("ha-nodes"));
+        assertThat(String.join("\n", report.remarks()))
                 .contains(
-                        "'dead-letters' and 'ha-nodes' have the same priority",
-                        "which have one copy",
-                        "does not have: rabbit@mq-a, rabbit@mq-b",
-                        "x-ha-policy has no effect");
+                        "may lose its mirrors", "does not have: rabbit@mq-a, rabbit@mq-b", "x-ha-policy has no effect");
+        String tie = "'dead-letters' and 'ha-nodes' have the same priority";
+        assertThat(report.remarks()).noneMatch(line -> line.contains(tie));
+        assertThat(remarks("01-mirrored-3.8"))
+                .as("unchanged policies have no effects")
+                .contains(tie, "which have one copy");
         assertThat(policy("/", "archive.orders").mirroring().count()).isEqualTo(2);
     }
 
     @Test
     void anOperatorPolicyMirrorsAndLimits() throws Exception {
-        assertThat(remarks("02-classic-queues-3.13"))
-                .contains(
-                        "x-queue-version has no effect",
-                        ": queue-version has no effect",
-                        "'retries' in vhost 'warehouse': created: it matches no queue");
+        ImportReport report = load("02-classic-queues-3.13");
+        assertThat(String.join("\n", report.remarks()))
+                .contains("x-queue-version has no effect", ": queue-version has no effect");
+        assertThat(report.effects())
+                .anyMatch(effect -> effect.has(Behaviour.POLICY_MATCHES_NOTHING)
+                        && effect.names().contains("retries"));
         assertThat(policy("warehouse", "stock.pick.north").definition())
                 .containsEntry("ha-mode", "all")
                 .doesNotContainKey("ha-params")
