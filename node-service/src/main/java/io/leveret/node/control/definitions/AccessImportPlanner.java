@@ -3,6 +3,7 @@ package io.leveret.node.control.definitions;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.PermissionDefinition;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.VhostDefinition;
@@ -80,7 +81,7 @@ final class AccessImportPlanner {
         }
         VhostSettings settings = plan.image().vhostSettings(name);
         if (!Objects.equals(type, settings.defaultQueueType())) {
-            if (!configuredType.isEmpty() || removesQueueType(entry, settings)) {
+            if (!configuredType.isEmpty() || removesQueueType(entry, name, settings)) {
                 plan.addUpdate(
                         entry,
                         new DefinitionChange.SetVhostSettings(
@@ -102,12 +103,25 @@ final class AccessImportPlanner {
 
     /**
      * Whether a plan takes an entry without a default queue type to remove it. An export says that a vhost has none by
-     * omitting it from {@code metadata}. The node's own default stays, because the same entry would create it.
+     * omitting it from {@code metadata}. The node's own default stays, because the same entry would create it, and
+     * so does a default on which the file relies.
      */
-    private boolean removesQueueType(ImportEntry entry, VhostSettings settings) {
+    private boolean removesQueueType(ImportEntry entry, VhostName vhost, VhostSettings settings) {
         return file.isForPlan()
                 && entry.json().path(METADATA).isObject()
-                && !Objects.equals(settings.defaultQueueType(), initializer.queueType());
+                && !Objects.equals(settings.defaultQueueType(), initializer.queueType())
+                && file.entries("queues").stream().noneMatch(queue -> isImplicitlyQuorum(queue, vhost));
+    }
+
+    /** Whether the entry is for an existing quorum queue of the vhost, and leaves its type to the default. */
+    private boolean isImplicitlyQuorum(ImportEntry entry, VhostName vhost) {
+        QueueDefinition existing = plan.image().queues(vhost).get(entry.optionalString("name"));
+        return existing != null
+                && existing.isQuorum()
+                && entry.rawVhostName().equals(vhost.value())
+                && !QueueType.QUORUM.hasKeyword(entry.optionalString("type"))
+                && !QueueType.QUORUM.hasKeyword(
+                        entry.json().path("arguments").path(QueueType.ARGUMENT).asString(""));
     }
 
     /** An export has some fields twice, and an edit of only the second would go unnoticed. */

@@ -97,6 +97,17 @@ class PlanFieldsTest extends PlanTestBase {
     }
 
     @Test
+    void keepsDefaultQueueTypeOnWhichTheFileRelies() {
+        String file = "{'queues':[{'vhost':'v','name':'q','durable':true}],'vhosts':[{'name':'v','metadata':{%s}}]}";
+        converge("", file.formatted("'default_queue_type':'quorum'"));
+
+        DefinitionsPlan plan = plan("", file.formatted(""));
+
+        assertThat(plan.changes()).isEmpty();
+        assertThat(plan.unmanaged()).anyMatch(line -> line.contains("the default queue type of vhost 'v'"));
+    }
+
+    @Test
     void namesSettingsOfVhostThatTheFileOmits() {
         converge(
                 "",
