@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class AccessEffects {
     private static final String CONNECTION = "connection";
 
+    /** A file may narrow the permissions of thousands of users in a vhost with thousands of queues. */
+    private static final int MAX_COUNTED_LOSSES = 100;
+
     private final DefinitionsImage before;
     private final DefinitionsImage after;
     private final LiveFacts facts;
@@ -183,12 +186,14 @@ final class AccessEffects {
                 .map(AccessCheck::resourceName)
                 .filter(Permissions.matcher(oldPattern)
                         .and(Permissions.matcher(newPattern).negate()))
+                .limit(MAX_COUNTED_LOSSES + 1)
                 .toList();
         if (names.isEmpty()) {
             return "";
         }
+        String conjunction = names.size() > MAX_COUNTED_LOSSES ? " and at least " : " and ";
         return action + " " + Wording.quote(names.get(0))
-                + (names.size() == 1 ? "" : " and " + Wording.count(names.size() - 1L, "other"));
+                + (names.size() == 1 ? "" : conjunction + Wording.count(names.size() - 1L, "other"));
     }
 
     private void compareTopics(EffectList effects, VhostName vhost) {

@@ -40,8 +40,8 @@ final class RouteEffects {
             }
         }
         for (BindingDefinition binding : change.addedBindings) {
-            if (!hasEquivalent(change.before, binding)) {
-                joined.putIfAbsent(
+            if (!joined.containsKey(binding.destination()) && !hasEquivalent(change.before, binding)) {
+                joined.put(
                         binding.destination(),
                         "exchange " + Wording.quote(binding.source().value()) + " gets a binding");
             }

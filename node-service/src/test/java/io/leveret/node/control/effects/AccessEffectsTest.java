@@ -53,6 +53,17 @@ class AccessEffectsTest {
     }
 
     @Test
+    void stopsCountingTheObjectsThatAUserLoses() {
+        for (int i = 0; i < 150; i++) {
+            scenario.declare("q" + i, "");
+        }
+
+        assertThat(sentences(scenario.apply(permission("^amq"))))
+                .containsExactly(
+                        "User 'app' with 2 connections can no longer read from 'orders' and at least 100 others");
+    }
+
+    @Test
     void removingATopicPermissionWidensAccess() {
         assertThat(codes(scenario.apply(new DefinitionChange.PutTopicPermission(
                         new TopicPermissionDefinition(USER, VHOST, "amq.topic", "^a", ".*")))))
