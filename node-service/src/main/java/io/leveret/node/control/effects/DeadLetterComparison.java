@@ -119,7 +119,7 @@ final class DeadLetterComparison {
                 reasons(reason -> before.delivers(reason) && !after.sends(reason)),
                 "will discard ",
                 " instead of dead-lettering them",
-                after.target == null ? KEYS : ROUTE_KEYS);
+                after.target == null ? KEYS : Set.of(PolicyKey.DEAD_LETTER_REASONS));
         if (before.profile.settings.mayRefusePublishes()
                 && before.delivers(QueueProfile.MAXLEN)
                 && after.profile.isLimited()
@@ -143,7 +143,9 @@ final class DeadLetterComparison {
                     "will have no dead-letter queue for ");
         } else if (after.target == null && !before.deadEnd.isEmpty()) {
             findings.add(Finding.of(
-                    Behaviour.DEAD_LETTERING_STOPPED, "will lose a dead-letter exchange that leads to no queue", KEYS));
+                    Behaviour.DEAD_LETTERING_STOPPED,
+                    "will lose a dead-letter exchange that leads to no other queue",
+                    KEYS));
         }
     }
 

@@ -49,8 +49,19 @@ final class KeyDiff {
             @Nullable String oldPolicy,
             @Nullable String newPolicy) {}
 
-    boolean has(PolicyKey key) {
-        return changes.containsKey(key);
+    /**
+     * Returns those of the keys that one effect can list together with the decisive one, or all if that is unchanged.
+     * The others get an entry of their own, so the effect's sentence should not name them as well.
+     */
+    Set<PolicyKey> listableWith(PolicyKey decisive, Set<PolicyKey> keys) {
+        KeyChange change = changes.get(decisive);
+        if (change == null) {
+            return keys;
+        }
+        return keys.stream()
+                .filter(key ->
+                        changes.containsKey(key) && effectOf(changes.get(key)).equals(effectOf(change)))
+                .collect(Collectors.toSet());
     }
 
     boolean isLost(PolicyKey key) {

@@ -100,12 +100,15 @@ final class ProfileComparison {
             Wording wording = Wording.of("will drop its oldest messages", "will drop their oldest messages")
                     .plus(" beyond " + describeLimits()
                             + (old.mayRefusePublishes() ? " instead of refusing publishes" : ""));
-            findings.add(Finding.of(Behaviour.DROPS_OLDEST, wording, others));
+            findings.add(Finding.of(
+                    Behaviour.DROPS_OLDEST,
+                    wording,
+                    old.mayRefusePublishes() ? keys.listableWith(OVERFLOW, others) : others));
         } else if (next.mayRefusePublishes() && before.dropsOldest()) {
             Wording wording = Wording.of(
                     "will refuse publishes instead of dropping its oldest messages",
                     "will refuse publishes instead of dropping their oldest messages");
-            findings.add(Finding.of(Behaviour.REFUSES_PUBLISHES, wording, others));
+            findings.add(Finding.of(Behaviour.REFUSES_PUBLISHES, wording, keys.listableWith(OVERFLOW, others)));
         } else if (next.mayRefusePublishes() && isLower) {
             add(Behaviour.REFUSES_WHEN_FULL, "will refuse publishes beyond " + describeLimits(), others);
         }
@@ -236,7 +239,7 @@ final class ProfileComparison {
         add(
                 replicas < before.replicas() ? Behaviour.FEWER_REPLICAS : Behaviour.MORE_REPLICAS,
                 predicate,
-                staysMirrored() ? Set.of(HA_MODE, HA_PARAMS) : MIRRORING_KEYS);
+                staysMirrored() ? keys.listableWith(HA_MODE, Set.of(HA_MODE, HA_PARAMS)) : MIRRORING_KEYS);
     }
 
     private boolean staysMirrored() {

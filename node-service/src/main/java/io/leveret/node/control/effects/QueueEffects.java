@@ -97,14 +97,26 @@ final class QueueEffects {
                 Behaviour.ALREADY_FULL,
                 SettingsChange.QUEUE,
                 Wording.of("may refuse publishes immediately").because("no leader reported the size")));
+        EffectList.Group uncertain = effects.group(Effect.of(
+                Behaviour.ALREADY_FULL,
+                SettingsChange.QUEUE,
+                Wording.of("may refuse publishes immediately")
+                        .because("the size without unacked messages is unknown")));
         for (ResolvedQueue queue : newlyLimited) {
             QueueSettings limits = queue.profile().settings;
             Long length = measure(statistics, queue, QueueMeasure.MESSAGES, limits.maxLength());
             Long bytes = measure(statistics, queue, QueueMeasure.BYTES, limits.maxLengthBytes());
-            if (length == null || bytes == null) {
+            if (length != null && bytes != null && length < limits.maxLength() && bytes < limits.maxLengthBytes()) {
+                continue;
+            }
+            // Both statistics include the unacked messages, which count towards neither limit.
+            Long unacked = statistics.get(queue.name(), QueueMeasure.UNACKED);
+            if (length == null || bytes == null || unacked == null) {
                 unknown.add(queue.name());
-            } else if (length >= limits.maxLength() || bytes >= limits.maxLengthBytes()) {
+            } else if (length - unacked >= limits.maxLength() || unacked == 0) {
                 full.add(queue.name());
+            } else if (bytes >= limits.maxLengthBytes()) {
+                uncertain.add(queue.name());
             }
         }
     }
@@ -119,7 +131,7 @@ final class QueueEffects {
     int countLimited() {
         return count((comparison, behaviours) -> behaviours.contains(Behaviour.DROPS_OLDEST)
                 || behaviours.contains(Behaviour.EXPIRES_MESSAGES)
-                || behaviours.contains(Behaviour.DROPS_AFTER_RETRIES));
+                || (behaviours.contains(Behaviour.DROPS_AFTER_RETRIES) && !comparison.after.keepsFailedMessages()));
     }
 
     int countExpiring() {

@@ -83,6 +83,11 @@ final class QueueProfile {
         return isLimited() && !settings.mayRefusePublishes();
     }
 
+    /** Whether a message that exceeds the delivery limit stays in the queue until a target has it. */
+    boolean keepsFailedMessages() {
+        return settings.isAtLeastOnce() && settings.deadLetterReasons().deliveryLimit();
+    }
+
     long deliveryLimit() {
         return settings.deliveryLimit() == QueueSettings.NOT_COUNTED
                 ? QueueSettings.UNLIMITED

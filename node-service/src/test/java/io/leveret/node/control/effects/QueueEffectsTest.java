@@ -1,5 +1,8 @@
 package io.leveret.node.control.effects;
 
+import static io.leveret.model.control.QueueMeasure.BYTES;
+import static io.leveret.model.control.QueueMeasure.MESSAGES;
+import static io.leveret.model.control.QueueMeasure.UNACKED;
 import static io.leveret.node.control.effects.Scenario.VHOST;
 import static io.leveret.node.control.effects.Scenario.codes;
 import static io.leveret.node.control.effects.Scenario.exchange;
@@ -9,7 +12,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.control.Behaviour;
-import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.SettingsChange;
 import io.leveret.model.control.SettingsChange.KeyChange;
 import io.leveret.model.control.Severity;
@@ -98,7 +100,7 @@ class QueueEffectsTest {
         scenario.declare("q.bytes", "'x-max-length-bytes':3");
         scenario.declare("q.silent", "");
         scenario.silentQueues.add("q.silent");
-        scenario.statistics.put("q2", Map.of(QueueMeasure.MESSAGES, 10L));
+        scenario.statistics.put("q2", Map.of(MESSAGES, 10L));
 
         List<SettingsChange> effects = scenario.put("limit", 0, "'max-length':10,'overflow':'reject-publish'");
 
@@ -106,6 +108,64 @@ class QueueEffectsTest {
         assertThat(names(effects, Behaviour.ALREADY_FULL)).containsExactly("q2", "q.silent");
         assertThat(names(effects, Behaviour.REFUSES_WHEN_FULL)).containsExactly("q.silent", "q1", "q2");
         assertThat(effects).map(SettingsChange::severity).isSorted();
+    }
+
+    @Test
+    void unackedMessagesDoNotFillAQueue() {
+        scenario.declare("q3", "");
+        scenario.statistics.put("q1", Map.of(MESSAGES, 12L, UNACKED, 3L, BYTES, 12L));
+        scenario.statistics.put("q2", Map.of(MESSAGES, 12L, UNACKED, 2L, BYTES, 12L));
+        scenario.statistics.put("q3", Map.of(MESSAGES, 2L, UNACKED, 1L, BYTES, 100L));
+
+        assertThat(scenario.put("limit", 0, "'max-length':10,'max-length-bytes':100,'overflow':'reject-publish'"))
+                .filteredOn(effect -> effect.has(Behaviour.ALREADY_FULL))
+                .map(effect -> effect.names() + " " + effect.sentence())
+                .containsExactly(
+                        "[q2] 1 queue has reached the new limit, and will refuse publishes immediately",
+                        "[q3] 1 queue may refuse publishes immediately, because the size without unacked messages"
+                                + " is unknown");
+    }
+
+    @Test
+    void namesAKeyOnlyOnceIfItIsNotTheCause() {
+        scenario.put("p", 0, "'max-length':5,'ha-mode':'all'");
+
+        List<SettingsChange> effects =
+                scenario.put("p", 0, "'max-length':4,'overflow':'reject-publish','ha-mode':'exactly','ha-params':2");
+
+        assertThat(sentences(effects))
+                .containsExactly(
+                        "2 queues will refuse publishes instead of dropping their oldest messages,"
+                                + " because 'p' sets overflow = reject-publish",
+                        "2 queues will have only 2 replicas, because 'p' changes ha-mode from all to exactly",
+                        "2 queues gain ha-params = 2 from 'p'",
+                        "2 queues change max-length from 5 to 4, set by 'p'");
+    }
+
+    @Test
+    void blamesOnlyTheReasonsForDeadLettersThatAreNoLongerSent() {
+        scenario.put("p", 0, "'dead-letter-exchange':'amq.topic'");
+
+        List<SettingsChange> effects = scenario.put(
+                "p",
+                0,
+                "'dead-letter-exchange':'','dead-letter-routing-key':'dead','dead-letter-reasons':['rejected']");
+
+        assertThat(effects.get(0).sentence())
+                .isEqualTo("2 queues will discard expired messages instead of dead-lettering them,"
+                        + " because 'p' sets dead-letter-reasons = [rejected]");
+    }
+
+    /** As in release 1.3.0: such messages wait for a target, so the limit loses none. */
+    @Test
+    void aDeliveryLimitWithAtLeastOnceDoesNotCountAsLimited() {
+        String keys = RETRY + ",'delivery-limit':5,'dead-letter-exchange':'missing'";
+        String atLeastOnce = keys + ",'dead-letter-strategy':'at-least-once'";
+
+        assertThat(List.of(keys, atLeastOnce, atLeastOnce + ",'dead-letter-reasons':['rejected']"))
+                .map(definition ->
+                        scenario.preview(policy("p", "^q", 0, definition)).limited())
+                .containsExactly(2, 0, 2);
     }
 
     @ParameterizedTest
