@@ -29,11 +29,14 @@ final class BridgeEffects {
     private final DefinitionsImage before;
     private final DefinitionsImage after;
     private final Function<VhostName, EffectList> effects;
+    private final boolean mayName;
 
-    BridgeEffects(DefinitionsImage before, DefinitionsImage after, Function<VhostName, EffectList> effects) {
+    BridgeEffects(
+            DefinitionsImage before, DefinitionsImage after, Function<VhostName, EffectList> effects, boolean mayName) {
         this.before = before;
         this.after = after;
         this.effects = effects;
+        this.mayName = mayName;
     }
 
     /**
@@ -102,16 +105,26 @@ final class BridgeEffects {
 
     private void add(Behaviour behaviour, BridgePlan plan, String predicate) {
         BridgePlan.Label label = plan.label();
-        String origin = label.upstream().isEmpty() ? "" : " (upstream " + Wording.quote(label.upstream()) + ")";
-        effects.apply(label.vhost())
-                .add(Effect.of(behaviour, kindOf(plan), Wording.of(predicate + origin)), label.name());
+        String origin =
+                label.upstream().isEmpty() || !mayName ? "" : " (upstream " + Wording.quote(label.upstream()) + ")";
+        add(label.vhost(), Effect.of(behaviour, kindOf(plan), Wording.of(predicate + origin)), label);
+    }
+
+    /** The users of a vhost must not learn the names of another vhost's bridges. */
+    private void add(VhostName vhost, Effect effect, BridgePlan.Label label) {
+        EffectList.Group group = effects.apply(vhost).group(effect);
+        if (mayName && vhost.equals(label.vhost())) {
+            group.add(label.name());
+        } else {
+            group.addUnnamed();
+        }
     }
 
     private static String kindOf(BridgePlan plan) {
         return plan.label().kind() == BridgePlan.Kind.SHOVEL ? SettingsChange.SHOVEL : SettingsChange.FEDERATION_LINK;
     }
 
-    /** Reports the loss in the vhost of the end. Its users must not learn the names of another vhost's bridges. */
+    /** Reports the loss in the vhost of the end. */
     private boolean reportLostEnd(BridgePlan plan) {
         for (End end : localEnds(plan)) {
             String cause = findLoss(end);
@@ -119,13 +132,7 @@ final class BridgeEffects {
                 boolean isForeign = !end.vhost.equals(plan.label().vhost());
                 String prefix = isForeign ? "of another vhost will lose " : "will lose ";
                 Wording wording = Wording.of(prefix + "its " + end.role, prefix + "their " + end.role);
-                EffectList.Group group = effects.apply(end.vhost)
-                        .group(Effect.of(Behaviour.BRIDGE_BROKEN, kindOf(plan), wording.because(cause)));
-                if (isForeign) {
-                    group.addUnnamed();
-                } else {
-                    group.add(plan.label().name());
-                }
+                add(end.vhost, Effect.of(Behaviour.BRIDGE_BROKEN, kindOf(plan), wording.because(cause)), plan.label());
                 return true;
             }
         }

@@ -40,7 +40,7 @@ public final class Effects {
                 access.compareVhost(list, vhost);
             }
         }
-        new BridgeEffects(before, after, vhost -> listOf(vhost.value())).compare();
+        new BridgeEffects(before, after, vhost -> listOf(vhost.value()), facts.mayNameBridges()).compare();
     }
 
     /** Returns the effects, worst first. There are at most 200 for each vhost, and 200 for users. */

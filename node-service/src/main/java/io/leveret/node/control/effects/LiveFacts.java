@@ -22,6 +22,9 @@ public interface LiveFacts {
     /** Returns the consumer timeout of queues without their own, or 0 for none. */
     long consumerTimeoutMillis();
 
+    /** Whether the reader of the effects may know the names of shovels and upstreams. */
+    boolean mayNameBridges();
+
     /** The statistics of some queues of one vhost. */
     @FunctionalInterface
     interface Statistics {

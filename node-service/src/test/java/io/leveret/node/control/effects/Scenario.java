@@ -144,4 +144,9 @@ final class Scenario implements LiveFacts {
     public long consumerTimeoutMillis() {
         return 1_800_000;
     }
+
+    @Override
+    public boolean mayNameBridges() {
+        return true;
+    }
 }

@@ -2,10 +2,14 @@ package io.leveret.node.control.resource;
 
 import static io.leveret.node.server.ControlFixture.expect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.ParameterDefinition;
+import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.server.ControlFixture;
 import java.nio.file.Path;
 import java.util.List;
@@ -108,6 +112,45 @@ class EffectPreviewsTest {
             for (String path : List.of("/vhosts/live", "/users/app", "/permissions/live/app")) {
                 assertThat(preview(path).toString()).contains("with 1 connection");
             }
+        }
+    }
+
+    @Test
+    void countsAPendingDeadLetterOnce() {
+        put("/vhosts/pending", "");
+        put(
+                "/queues/pending/q",
+                "'durable':true,'arguments':{'x-message-ttl':0,'x-dead-letter-exchange':'missing',"
+                        + "'x-dead-letter-strategy':'at-least-once'}");
+        String message = "'routing_key':'q','properties':{},'payload':'a','payload_encoding':'string'";
+        read("POST", "/exchanges/pending/amq.default/publish", message);
+        await().until(() -> node.get("/queues/pending/q").body().contains("\"messages_dead_lettering\":1"));
+
+        assertThat(preview("/queues/pending/q").findValuesAsString("sentence"))
+                .containsExactly("1 queue with 1 message will be deleted");
+    }
+
+    @Test
+    void namesShovelsAndUpstreamsOnlyToUsersWhoMayListThem() {
+        put("/vhosts/bridged", "");
+        addUser("developer", "bridged", ".*");
+        put("/queues/bridged/q", "'durable':true");
+        Map<String, Object> shovel = Map.of(
+                "src-uri", "amqp:///bridged", "src-queue", "q", "dest-uri", "amqp:///bridged", "dest-queue", "copy");
+        VhostName vhost = new VhostName("bridged");
+        node.define(
+                new DefinitionChange.PutParameter(new ParameterDefinition(vhost, "shovel", "secret", shovel, null)));
+        put("/policies/bridged/p", "'pattern':'^q$','definition':{'federation-upstream-set':'all'}");
+        node.define(new DefinitionChange.PutParameter(new ParameterDefinition(
+                vhost, "federation-upstream", "hidden", Map.of("uri", "amqp:///upstream"), null)));
+        String path = PREVIEWS + "/queues/bridged/q";
+
+        assertThat(node.ask("GET", path, "", "developer").body())
+                .contains("1 shovel will lose its source", "1 federation link will stop")
+                .doesNotContain("secret", "hidden");
+        for (String tag : List.of("policymaker", "monitoring")) {
+            put("/users/developer", "'password':'secret','tags':'" + tag + "'");
+            assertThat(node.ask("GET", path, "", "developer").body()).contains("secret", "hidden");
         }
     }
 

@@ -3,6 +3,7 @@ package io.leveret.node.control.resource.broker;
 import io.leveret.model.NodeName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.Tag;
 import io.leveret.model.control.DeletionPreview;
 import io.leveret.model.control.QueueMeasure;
 import io.leveret.model.control.QueueNames;
@@ -17,6 +18,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.effects.Effects;
 import io.leveret.node.control.effects.LiveFacts;
 import io.leveret.node.control.http.Await;
+import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.view.ClusterView;
@@ -36,24 +38,49 @@ public final class ClusterFacts implements LiveFacts {
 
     private final ResourceContext resources;
     private final ClusterImage image;
+    private final boolean mayNameBridges;
     private final Map<QueueMeasure, QueueValues> recentValues = new EnumMap<>(QueueMeasure.class);
     private @Nullable Connections connections;
+
+    /** Once a node has timed out, recent statistics are used, so that an import does not wait again for each vhost. */
+    private boolean hasSilentNode;
 
     /** @param counts the number of connections by user and vhost; an empty name stands for all */
     private record Connections(Map<List<String>, Long> counts, boolean isComplete) {}
 
     /** @param image the metadata before the change */
     public ClusterFacts(ResourceContext resources, ClusterImage image) {
+        this(resources, image, true);
+    }
+
+    private ClusterFacts(ResourceContext resources, ClusterImage image, boolean mayNameBridges) {
         this.resources = resources;
         this.image = image;
+        this.mayNameBridges = mayNameBridges;
     }
 
     /** Responds with the effects of a deletion, or with the error with which the definitions would refuse it. */
     public static HandlerResponse previewDeletion(ResourceContext resources, DefinitionChange deletion) {
+        return previewDeletion(resources, deletion, true);
+    }
+
+    /** Previews a deletion that needs only the tag management, which does not suffice to list shovels and upstreams. */
+    static HandlerResponse previewDeletion(
+            ResourceContext resources, ControlRequest request, DefinitionChange deletion) {
+        List<String> tags = resources.permissions(request).tags();
+        return previewDeletion(
+                resources,
+                deletion,
+                request.login() == null || Tag.POLICYMAKER.isGrantedBy(tags) || Tag.MONITORING.isGrantedBy(tags));
+    }
+
+    private static HandlerResponse previewDeletion(
+            ResourceContext resources, DefinitionChange deletion, boolean mayNameBridges) {
         ClusterImage image = resources.cluster().image();
         DefinitionChange.AppliedChange applied = deletion.applyTo(image.definitions());
         Await.throwIfRefused(applied.outcome());
-        return HandlerResponse.ok(new DeletionPreview(new ClusterFacts(resources, image).effectsOf(applied.image())));
+        return HandlerResponse.ok(
+                new DeletionPreview(new ClusterFacts(resources, image, mayNameBridges).effectsOf(applied.image())));
     }
 
     /** Returns the effects of changing the definitions to {@code after}. Call it before making the change. */
@@ -68,20 +95,21 @@ public final class ClusterFacts implements LiveFacts {
 
     @Override
     public Statistics statistics(VhostName vhost, List<String> queues) {
-        if (queues.size() > MAX_QUEUES_FOR_LIVE_STATS) {
+        if (hasSilentNode || queues.size() > MAX_QUEUES_FOR_LIVE_STATS) {
             return recentStatistics(vhost);
         }
         Map<String, QueueFigures> byName = new HashMap<>();
-        QueueListResource.reports(resources.cluster(), new QueueNames(Map.of(vhost.value(), queues))).stream()
+        ClusterView cluster = resources.cluster();
+        List<NodeReport> reports = QueueListResource.reports(cluster, new QueueNames(Map.of(vhost.value(), queues)));
+        hasSilentNode = !isComplete(cluster, reports);
+        reports.stream()
                 .flatMap(report -> Objects.requireNonNull(report.queues()).stream())
                 .forEach(queue -> byName.put(queue.name(), queue.figures()));
         return (queue, measure) -> {
             QueueFigures metrics = byName.get(queue);
-            if (metrics == null || metrics.messages() == null) {
-                return null;
-            }
-            long pending = Objects.requireNonNullElse(metrics.deadLettering(), 0L);
-            return (long) measure.of(metrics, null) + (measure == QueueMeasure.MESSAGES ? pending : 0);
+            return metrics == null || metrics.messages() == null
+                    ? null
+                    : Long.valueOf((long) measure.of(metrics, null));
         };
     }
 
@@ -121,7 +149,16 @@ public final class ClusterFacts implements LiveFacts {
             counts.merge(List.of("", connection.vhost()), 1L, Long::sum);
             counts.merge(List.of(connection.user(), connection.vhost()), 1L, Long::sum);
         }
-        return new Connections(counts, reports.size() > cluster.otherLiveNodes().size());
+        return new Connections(counts, isComplete(cluster, reports));
+    }
+
+    private static boolean isComplete(ClusterView cluster, List<NodeReport> reports) {
+        return reports.size() > cluster.otherLiveNodes().size();
+    }
+
+    @Override
+    public boolean mayNameBridges() {
+        return mayNameBridges;
     }
 
     @Override

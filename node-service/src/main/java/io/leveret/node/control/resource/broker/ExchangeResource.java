@@ -214,7 +214,7 @@ public final class ExchangeResource {
 
     private HandlerResponse previewDeletion(ControlRequest request) {
         return ClusterFacts.previewDeletion(
-                resources, new DefinitionChange.DeleteExchange(requireDeletable(request), false));
+                resources, request, new DefinitionChange.DeleteExchange(requireDeletable(request), false));
     }
 
     private HandlerResponse delete(ControlRequest request) {
@@ -396,6 +396,7 @@ public final class ExchangeResource {
         checkAccess(request, binding.routingKey());
         return ClusterFacts.previewDeletion(
                 resources,
+                request,
                 new DefinitionChange.Unbind(new BindingDefinition(
                         source(request), destination(request), binding.routingKey(), binding.arguments())));
     }

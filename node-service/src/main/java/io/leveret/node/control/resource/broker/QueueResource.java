@@ -253,7 +253,8 @@ public final class QueueResource {
     }
 
     private HandlerResponse previewDeletion(ControlRequest request) {
-        return ClusterFacts.previewDeletion(resources, new DefinitionChange.DeleteQueue(requireDeletable(request)));
+        return ClusterFacts.previewDeletion(
+                resources, request, new DefinitionChange.DeleteQueue(requireDeletable(request)));
     }
 
     private HandlerResponse delete(ControlRequest request) {
