@@ -193,7 +193,8 @@ final class ImportNotes {
                     .filter(node -> !nodes.contains(node))
                     .toList();
             if (!unknown.isEmpty()) {
-                entry.addNote("ha-params names nodes that this cluster does not have: " + String.join(", ", unknown));
+                entry.addNote("ha-params names nodes that this cluster does not have: " + String.join(", ", unknown)
+                        + ". Name nodes of this cluster, or use ha-mode exactly");
             }
         }
     }

@@ -119,7 +119,7 @@ final class PlacementEffects {
                 Wording.of("will nack publishes while fewer replicas are in sync than ha-min-in-sync requires");
             case STAYS_UNSYNCHRONISED ->
                 Wording.of("will have a mirror without the backlog until you synchronise it")
-                        .because("ha-sync-mode is manual");
+                        .because("ha-sync-mode is manual. Run sync_queue, or set it to automatic");
             case NO_MIRROR -> Wording.of("will have no mirror").because("the policy finds no second node");
             case COPIES_BACKLOG ->
                 Wording.of("will copy the backlog to each new mirror").counting("byte");

@@ -117,7 +117,7 @@ final class PolicyCoverage {
                     Wording.of("shares", "share")
                             .plus(" priority " + tie.priority() + " with " + Wording.quote(tie.with()) + " on "
                                     + Wording.count(tie.queues(), noun) + ", where " + Wording.quote(tie.applies())
-                                    + " wins only by its name"));
+                                    + " wins only by its name. Give them different priorities"));
         }
         return matched;
     }
