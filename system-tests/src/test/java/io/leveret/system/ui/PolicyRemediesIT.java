@@ -90,6 +90,11 @@ class PolicyRemediesIT {
         if (page.equals("docs/operating/failed-messages.md")) {
             queues.startFailingConsumer("jobs.mail");
             movedTo = Map.of("jobs.mail", "failed");
+        } else if (script.contains("dead-letter-reasons")) {
+            String reject = "{'count':" + MESSAGES + ",'ackmode':'reject_requeue_false','encoding':'auto'}";
+            assertThat(cluster.api("POST", "/api/queues/%2F/work/get", reject).status())
+                    .isEqualTo(200);
+            movedTo = Map.of("work", "work.failed");
         } else if (page.equals("docs/reference/dead-lettering.md")) {
             // A new TTL applies only to later messages, which expire when they reach the head.
             queues.assertHolds("work", MESSAGES, 2);
