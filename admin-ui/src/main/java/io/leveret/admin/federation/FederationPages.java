@@ -68,14 +68,15 @@ class FederationPages {
         try {
             switch (fields.getOrDefault("do", "")) {
                 case "delete" -> {
-                    Confirmation.of(
-                                    "Delete upstream " + Formats.qualified(name, vhost) + "?",
-                                    "Messages that the other broker holds for federated exchanges are deleted, "
-                                            + "unless resource-cleanup-mode is never.",
-                                    "Delete upstream",
-                                    "/federation")
-                            .withEffects(EffectList.ofDeletion(
-                                    queries, DeletionOperations.PARAMETER.at("federation-upstream", vhost, name)))
+                    EffectList effects = EffectList.ofDeletion(
+                            queries, DeletionOperations.PARAMETER.at("federation-upstream", vhost, name));
+                    String title = "Delete upstream " + Formats.qualified(name, vhost) + "?";
+                    List<String> consequences = effects.isUnknown()
+                            ? List.of("Messages that the other broker holds for federated exchanges are deleted, "
+                                    + "unless resource-cleanup-mode is never.")
+                            : List.of();
+                    new Confirmation(title, consequences, List.of(), "Delete upstream", "/federation")
+                            .withEffects(effects)
                             .requireConfirmed(fields);
                     commands.apply(ParameterOperations.CLEAR.at("federation-upstream", vhost, name));
                     flash.addFlashAttribute("done", "The upstream " + name + " is deleted.");

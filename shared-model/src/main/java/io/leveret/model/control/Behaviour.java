@@ -14,6 +14,10 @@ import java.util.Locale;
  */
 public enum Behaviour {
     MESSAGES_DELETED(MESSAGE_LOSS, "queue", "Is deleted, and holds messages or an unknown number of them."),
+    BRIDGE_BACKLOG_DELETED(
+            MESSAGE_LOSS,
+            "federation_link",
+            "Stops or changes its source, and deletes the upstream queue in which messages for a federated exchange wait."),
     DROPS_OLDEST(
             MESSAGE_LOSS, "queue", "Drops its oldest messages when full, at a length or size at which it did not."),
     EXPIRES_MESSAGES(MESSAGE_LOSS, "queue", "Gets a message TTL, or a shorter one."),
@@ -28,6 +32,10 @@ public enum Behaviour {
             MESSAGE_LOSS,
             "queue",
             "Gets a dead-letter exchange that leads to no other queue. Its dead letters did not arrive before either."),
+    REFUSES_DEAD_LETTERS(
+            MESSAGE_LOSS,
+            "queue",
+            "Also has refuses_when_full, and receives at-most-once dead letters, which their sources discard while it is full."),
     ONLY_ROUTE_LOST(
             MESSAGE_LOSS,
             "queue",
@@ -49,6 +57,10 @@ public enum Behaviour {
             OUTAGE,
             "queue",
             "Starts to nack publishes, because fewer replicas are in sync than ha-min-in-sync requires."),
+    WAIT_QUEUE_STALLED(
+            OUTAGE,
+            "queue",
+            "Loses the TTL after which it dead-lettered messages to another queue, and has no consumers or an unknown number of them."),
     ROUTE_LOST(OUTAGE, "queue", "Loses a binding or an alternate exchange on a route to it, and keeps another route."),
     EXCHANGE_DELETED(OUTAGE, "exchange", "Is deleted, so publishing to it closes the channel."),
     CONSUMER_TIMEOUT_SHORTER(OUTAGE, "queue", "Gives consumers less time to ack."),
@@ -56,7 +68,10 @@ public enum Behaviour {
             OUTAGE,
             "shovel, federation_link",
             "Loses a local queue or exchange that it uses, or the permissions of its creator."),
-    BRIDGE_STOPPED(OUTAGE, "shovel, federation_link", "Is deleted or paused, or loses its upstream or its policy."),
+    BRIDGE_STOPPED(
+            OUTAGE,
+            "shovel, federation_link",
+            "Is deleted or paused, or loses its upstream or its policy, unless that is bridge_backlog_deleted."),
     LOGIN_LOST(OUTAGE, "user", "Is deleted, or loses the password."),
     PASSWORD_CHANGED(OUTAGE, "user", "Gets another password hash, so the old password may stop working."),
     PERMISSION_LOST(

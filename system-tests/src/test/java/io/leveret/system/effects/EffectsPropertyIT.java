@@ -26,7 +26,7 @@ class EffectsPropertyIT {
      * Together these prove each of the {@link #PROBED} behaviours, and make a change through each entry point. Seed 30
      * imports an unchanged policy whose values are spelt as text.
      */
-    private static final List<Long> DEFAULT_SEEDS = List.of(3L, 19L, 27L, 30L, 5184L, 13392L, 17948L);
+    private static final List<Long> DEFAULT_SEEDS = List.of(3L, 19L, 27L, 30L, 5184L, 13392L, 17948L, 72796L);
 
     private static final Set<Behaviour> PROBED = EnumSet.of(
             Behaviour.ACCEPTS_DUPLICATES,
@@ -59,7 +59,8 @@ class EffectsPropertyIT {
             Behaviour.DEAD_LETTERING_STOPPED,
             Behaviour.RETRY_DELAY_CHANGED,
             Behaviour.ROUTE_ADDED,
-            Behaviour.ROUTE_LOST);
+            Behaviour.ROUTE_LOST,
+            Behaviour.WAIT_QUEUE_STALLED);
 
     private final Set<Behaviour> proved = EnumSet.noneOf(Behaviour.class);
     private final Set<EntryPoint> used = EnumSet.noneOf(EntryPoint.class);

@@ -118,6 +118,7 @@ final class EffectsRound {
         note("observed", after.describeDifferencesFrom(before));
         ObservedDifferences differences = new ObservedDifferences(expectation);
         differences.compare(before, after);
+        differences.compareWaitQueues(before, after, consumed);
         differences.compareReplicas(replicas, awaitReplicas(probe, replicas, claims), NODES);
         provedClaims.addAll(expectation.verify(claims));
         return after;

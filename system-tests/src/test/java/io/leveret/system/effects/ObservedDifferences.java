@@ -30,6 +30,7 @@ import static io.leveret.model.control.Behaviour.REFUSES_WHEN_FULL;
 import static io.leveret.model.control.Behaviour.RETRY_DELAY_CHANGED;
 import static io.leveret.model.control.Behaviour.ROUTE_ADDED;
 import static io.leveret.model.control.Behaviour.ROUTE_LOST;
+import static io.leveret.model.control.Behaviour.WAIT_QUEUE_STALLED;
 
 import io.leveret.model.control.Behaviour;
 import io.leveret.model.view.DeadLetterView;
@@ -38,6 +39,7 @@ import io.leveret.system.effects.Observation.Overflow;
 import io.leveret.system.effects.Observation.QueueBehaviour;
 import io.leveret.system.effects.Observation.Retention;
 import io.leveret.system.effects.Observation.Route;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -61,6 +63,18 @@ final class ObservedDifferences {
                 compareAlternates(exchange, receiversOfUnbound(before, exchange), receiversOfUnbound(after, exchange));
             }
         }
+    }
+
+    /** @param consumed the queues that had consumers when the change was made */
+    void compareWaitQueues(Observation before, Observation after, List<String> consumed) {
+        after.subjects().forEach((queue, now) -> {
+            QueueBehaviour old = before.subjects().get(queue);
+            boolean hasLostTtl = old.ttlHours() != Observation.UNLIMITED && now.ttlHours() == Observation.UNLIMITED;
+            expectation.requireIf(
+                    hasLostTtl && old.deadLetters().get("expired").arrives() && !consumed.contains(queue),
+                    queue,
+                    WAIT_QUEUE_STALLED);
+        });
     }
 
     void compareReplicas(Map<String, Integer> before, Map<String, Integer> after, int nodes) {
@@ -89,6 +103,7 @@ final class ObservedDifferences {
         }
     }
 
+    /** No subject receives dead letters, so a claim of {@link Behaviour#REFUSES_DEAD_LETTERS} is always an error. */
     private void compareLimits(String queue, Retention before, Retention after) {
         boolean isStricter = after.overflow() != before.overflow()
                 || after.smallMessages() < before.smallMessages()

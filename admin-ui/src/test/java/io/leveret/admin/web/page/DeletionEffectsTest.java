@@ -82,6 +82,15 @@ class DeletionEffectsTest extends WithoutBrowserTest {
     }
 
     @Test
+    void anUpstreamGetsAGeneralWarningOnlyIfItsEffectsAreUnknown() throws Exception {
+        String form = "/federation?vhost=/&name=u&do=delete";
+        assertThat(open(form)).contains("resource-cleanup-mode");
+
+        preview("/parameters/federation-upstream/%2F/u");
+        assertThat(open(form)).contains("no effect").doesNotContain("resource-cleanup-mode");
+    }
+
+    @Test
     void confirmingNoEffectsDoesNotCoverUnknownOnes() throws Exception {
         String form = "/users?name=mon&do=delete";
         preview("/users/mon");

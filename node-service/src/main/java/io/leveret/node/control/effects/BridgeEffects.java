@@ -77,14 +77,18 @@ final class BridgeEffects {
         Map<String, BridgePlan> newPlans = plan(after);
         oldPlans.forEach((task, old) -> {
             BridgePlan next = newPlans.get(task);
-            if (next == null) {
-                boolean dropsBacklog = old.source().spec() instanceof SourceSpec.FederatedExchange source
-                        && source.isDeletedWithBridge();
+            boolean ownsBacklog =
+                    old.source().spec() instanceof SourceSpec.FederatedExchange source && source.isDeletedWithBridge();
+            if (ownsBacklog
+                    && (next == null
+                            || next.source().spec().supersedes(old.source().spec()))) {
                 add(
-                        Behaviour.BRIDGE_STOPPED,
+                        Behaviour.BRIDGE_BACKLOG_DELETED,
                         old,
-                        "will stop moving messages"
-                                + (dropsBacklog ? ", and delete those that wait at the source" : ""));
+                        (next == null ? "will stop" : "will restart with other settings")
+                                + ", and delete the messages that wait at the source");
+            } else if (next == null) {
+                add(Behaviour.BRIDGE_STOPPED, old, "will stop moving messages");
             } else if (!reportLostEnd(next) && !next.isCompatibleWith(old)) {
                 add(Behaviour.BRIDGE_CHANGED, next, "will restart with other settings");
             }

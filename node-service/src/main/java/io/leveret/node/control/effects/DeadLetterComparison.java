@@ -92,6 +92,12 @@ final class DeadLetterComparison {
         return comparison.findings;
     }
 
+    /** Whether the queue's expired messages reach another queue. */
+    static boolean forwardsExpired(ResolvedQueue queue, Destinations destinations) {
+        return Route.of(queue, DeadLetterTarget.of(queue.definition(), queue.policy()), destinations)
+                .delivers(QueueProfile.EXPIRED);
+    }
+
     private List<String> reasons(Predicate<String> filter) {
         List<String> reasons = new ArrayList<>(after.profile.possibleReasons);
         reasons.removeIf(filter.negate());
@@ -201,17 +207,23 @@ final class DeadLetterComparison {
         Set<PolicyKey> keys = Set.of(PolicyKey.DELIVERY_LIMIT);
         if (after.target == null) {
             return Finding.ofDeadEnd(
-                    Behaviour.DROPS_AFTER_RETRIES,
-                    Wording.of(limit + " and then discard it"),
-                    "there is no dead-letter-exchange");
+                            Behaviour.DROPS_AFTER_RETRIES,
+                            Wording.of(limit + " and then discard it"),
+                            "there is no dead-letter-exchange")
+                    .withKeys(keys);
         } else if (!after.sends(QueueProfile.DELIVERY_LIMIT)) {
             return Finding.ofDeadEnd(
-                    Behaviour.DROPS_AFTER_RETRIES,
-                    Wording.of(limit + " and then discard it"),
-                    PolicyKey.DEAD_LETTER_REASONS.key() + " lacks " + QueueProfile.DELIVERY_LIMIT);
+                            Behaviour.DROPS_AFTER_RETRIES,
+                            Wording.of(limit + " and then discard it"),
+                            PolicyKey.DEAD_LETTER_REASONS.key() + " lacks " + QueueProfile.DELIVERY_LIMIT)
+                    .withKeys(keys);
         } else if (!after.deadEnd.isEmpty()) {
             return Finding.ofDeadEnd(
-                    Behaviour.DROPS_AFTER_RETRIES, Wording.of(limit + " and then have no queue for it"), after.deadEnd);
+                            Behaviour.DROPS_AFTER_RETRIES,
+                            Wording.of(limit + " and then have no queue for it"),
+                            after.deadEnd)
+                    // With at-least-once, the message waits for a target, so the limit itself loses nothing.
+                    .withKeys(after.isAtLeastOnce() ? Set.of() : keys);
         }
         return after.isAtLeastOnce()
                 ? Finding.of(Behaviour.LIMITS_DELIVERIES, limit + " and then dead-letter it", keys)

@@ -7,6 +7,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Reports the deleted queues and exchanges of a vhost, and the deletion of the vhost itself. Deterministic. */
 final class DeletionEffects {
@@ -48,13 +49,13 @@ final class DeletionEffects {
         EffectList.Group unused =
                 group(effects, Behaviour.QUEUE_DELETED, Wording.of("without messages or consumers will be deleted"));
         for (String queue : queues) {
-            Long messages = statistics.get(queue, QueueMeasure.MESSAGES);
+            Long messages = count(statistics, queue, QueueMeasure.MESSAGES);
             boolean mayHaveMessages = messages == null || messages > 0;
             if (mayHaveMessages) {
                 withMessages.add(queue, messages);
             }
             if (!QueueKind.of(queue).isInternal()) {
-                Long consumers = statistics.get(queue, QueueMeasure.CONSUMERS);
+                Long consumers = count(statistics, queue, QueueMeasure.CONSUMERS);
                 if (consumers == null || consumers > 0) {
                     withConsumers.add(queue, consumers);
                 } else if (!mayHaveMessages) {
@@ -62,6 +63,12 @@ final class DeletionEffects {
                 }
             }
         }
+    }
+
+    /** Returns null if the value is unknown, which includes a stale zero. */
+    private static @Nullable Long count(LiveFacts.Statistics statistics, String queue, QueueMeasure measure) {
+        Long value = statistics.get(queue, measure);
+        return value != null && value == 0 && statistics.mayBeStale() ? null : value;
     }
 
     private static EffectList.Group group(EffectList effects, Behaviour behaviour, Wording wording) {

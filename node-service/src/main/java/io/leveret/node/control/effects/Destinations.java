@@ -93,7 +93,32 @@ final class Destinations {
 
     /** Returns the queues that any message to this exchange may reach. */
     Reach behind(String exchange) {
-        return byExchange.computeIfAbsent(exchange, this::search);
+        return byExchange.computeIfAbsent(exchange, name -> search(Set.of(name), true));
+    }
+
+    /** Returns the queues that may receive dead letters which are sent at most once. */
+    Set<String> findAtMostOnceReceivers() {
+        Set<String> receivers = new HashSet<>();
+        Set<String> wideExchanges = new HashSet<>();
+        Set<DeadLetterTarget> visited = new HashSet<>();
+        for (VhostState.ResolvedQueue source : state.queues().values()) {
+            DeadLetterTarget target = DeadLetterTarget.of(source.definition(), source.policy());
+            if (target == null
+                    || target.isAtLeastOnce()
+                    || source.definition().kind().isInternal()
+                    || source.profile().sentReasons.isEmpty()
+                    || (target.exchange().isEmpty() && target.routingKey() == null)
+                    || !visited.add(target)) {
+                continue;
+            }
+            Reach reach = ofDeadLetters(source.definition(), target);
+            receivers.addAll(reach.queues);
+            if (reach.isOpen) {
+                wideExchanges.add(target.exchange());
+            }
+        }
+        receivers.addAll(search(wideExchanges, false).queues);
+        return receivers;
     }
 
     /** Says why dead letters reach no other queue. */
@@ -149,12 +174,13 @@ final class Destinations {
         return new Reach(queues, false);
     }
 
-    private Reach search(String start) {
-        Set<String> visited = new HashSet<>(Set.of(start));
+    /** @param isBounded whether to return {@link Reach#ANY} at the limits or at the default exchange */
+    private Reach search(Set<String> starts, boolean isBounded) {
+        Set<String> visited = new HashSet<>(starts);
         Deque<String> pending = new ArrayDeque<>(visited);
         Set<String> queues = new TreeSet<>();
         for (String name = pending.poll(); name != null; name = pending.poll()) {
-            if (name.isEmpty()) {
+            if (isBounded && name.isEmpty()) {
                 return Reach.ANY;
             }
             ExchangeDefinition exchange = state.exchanges().get(name);
@@ -169,7 +195,9 @@ final class Destinations {
                 } else if (visited.add(destination)) {
                     pending.add(destination);
                 }
-                if (queues.size() > MAX_QUEUES || (queues.size() > 1 && visited.size() > MAX_VISITED_EXCHANGES)) {
+                if (isBounded
+                        && (queues.size() > MAX_QUEUES
+                                || (queues.size() > 1 && visited.size() > MAX_VISITED_EXCHANGES))) {
                     return Reach.ANY;
                 }
             }

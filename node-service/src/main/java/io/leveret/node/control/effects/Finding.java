@@ -24,6 +24,10 @@ record Finding(Behaviour behaviour, Wording wording, Set<PolicyKey> keys, List<S
         return new Finding(behaviour, wording, Set.of(), List.of(), deadEnd);
     }
 
+    Finding withKeys(Set<PolicyKey> newKeys) {
+        return new Finding(behaviour, wording, newKeys, reasons, deadEnd);
+    }
+
     Finding withReasons(List<String> newReasons) {
         return new Finding(behaviour, wording, keys, newReasons, deadEnd);
     }

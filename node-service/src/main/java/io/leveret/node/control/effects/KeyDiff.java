@@ -93,19 +93,27 @@ final class KeyDiff {
             List<KeyChange> listed =
                     keys.stream().filter(key -> effectOf(key).equals(effect)).toList();
             unlisted.values().removeAll(listed);
-            boolean isDeadEnd = !finding.deadEnd().isEmpty();
-            effects.add(new Effect(
-                    finding.behaviour(),
-                    kind,
-                    isDeadEnd ? SettingsChange.UNROUTABLE : effect,
-                    listed,
-                    finding.reasons(),
-                    finding.wording()
-                            .because(isDeadEnd ? finding.deadEnd() : describeCause(select(changes, finding.keys())))));
+            Behaviour behaviour = finding.behaviour();
+            if (finding.deadEnd().isEmpty()) {
+                Wording wording = finding.wording().because(describeCause(select(changes, finding.keys())));
+                effects.add(new Effect(behaviour, kind, effect, listed, finding.reasons(), wording));
+            } else {
+                // As in release 1.3.0, an unroutable entry has no keys, and the entry that lists them is risky too.
+                Wording wording = finding.wording().because(finding.deadEnd());
+                effects.add(
+                        new Effect(behaviour, kind, SettingsChange.UNROUTABLE, List.of(), finding.reasons(), wording));
+                effects.addAll(listKeys(behaviour, kind, listed));
+            }
         }
-        byOrigin(unlisted.values())
-                .forEach((origin, keys) -> effects.add(new Effect(
-                        Behaviour.SETTING_CHANGED, kind, origin.effect, keys, List.of(), describeKeys(origin, keys))));
+        effects.addAll(listKeys(Behaviour.SETTING_CHANGED, kind, unlisted.values()));
+        return effects;
+    }
+
+    private static List<Effect> listKeys(Behaviour behaviour, String kind, Collection<KeyChange> changedKeys) {
+        List<Effect> effects = new ArrayList<>();
+        byOrigin(changedKeys)
+                .forEach((origin, keys) -> effects.add(
+                        new Effect(behaviour, kind, origin.effect, keys, List.of(), describeKeys(origin, keys))));
         return effects;
     }
 

@@ -31,5 +31,25 @@ public interface LiveFacts {
         /** Returns null if the value is unknown. */
         @Nullable
         Long get(String queue, QueueMeasure measure);
+
+        /** Whether the values may come from a cache, so that a zero does not prove that a queue is empty or unused. */
+        default boolean mayBeStale() {
+            return false;
+        }
+
+        /** Marks the statistics as {@linkplain #mayBeStale possibly stale}. */
+        static Statistics stale(Statistics values) {
+            return new Statistics() {
+                @Override
+                public @Nullable Long get(String queue, QueueMeasure measure) {
+                    return values.get(queue, measure);
+                }
+
+                @Override
+                public boolean mayBeStale() {
+                    return true;
+                }
+            };
+        }
     }
 }

@@ -26,6 +26,9 @@ final class QueueEffects {
     /** The queues with a new limit at which they refuse publishes. */
     private final List<ResolvedQueue> newlyLimited = new ArrayList<>();
 
+    /** The queues that lose the TTL after which their messages moved to another queue. */
+    private final List<String> possibleWaitQueues = new ArrayList<>();
+
     private record Inputs(ProfileComparison comparison, List<Finding> deadLetters) {}
 
     /** What happens to the queues with equal inputs. */
@@ -53,11 +56,21 @@ final class QueueEffects {
                         isInternal
                                 ? List.of()
                                 : DeadLetterComparison.compare(old, oldDestinations, queue, destinations));
+                if (!isInternal && losesTtl(old, queue) && DeadLetterComparison.forwardsExpired(old, oldDestinations)) {
+                    possibleWaitQueues.add(name);
+                }
             } else if (!isInternal) {
                 add(queue, queue, DeadLetterComparison.checkNew(queue, destinations));
             }
         });
         checkSizes(change.vhost);
+        checkDeadLetterQueues(destinations);
+        checkWaitQueues(change.vhost);
+    }
+
+    private static boolean losesTtl(ResolvedQueue old, ResolvedQueue queue) {
+        return old.profile().settings.messageTtlMillis() != QueueSettings.UNLIMITED
+                && queue.profile().settings.messageTtlMillis() == QueueSettings.UNLIMITED;
     }
 
     private void add(ResolvedQueue old, ResolvedQueue queue, List<Finding> deadLetters) {
@@ -81,6 +94,44 @@ final class QueueEffects {
             verdict.behaviours.add(effect.behaviour());
         }
         return verdict;
+    }
+
+    private void checkWaitQueues(VhostName vhost) {
+        if (possibleWaitQueues.isEmpty()) {
+            return;
+        }
+        LiveFacts.Statistics statistics = facts.statistics(vhost, possibleWaitQueues);
+        String consequence = " will hold messages indefinitely instead of dead-lettering them after a TTL";
+        EffectList.Group stalled = effects.group(Effect.of(
+                Behaviour.WAIT_QUEUE_STALLED, SettingsChange.QUEUE, Wording.of("without consumers" + consequence)));
+        EffectList.Group unknown = effects.group(Effect.of(
+                Behaviour.WAIT_QUEUE_STALLED,
+                SettingsChange.QUEUE,
+                Wording.of("that may have no consumers" + consequence)));
+        for (String queue : possibleWaitQueues) {
+            Long consumers = statistics.get(queue, QueueMeasure.CONSUMERS);
+            if (consumers == null) {
+                unknown.add(queue);
+            } else if (consumers == 0) {
+                stalled.add(queue);
+            }
+        }
+    }
+
+    private void checkDeadLetterQueues(Destinations destinations) {
+        if (newlyLimited.isEmpty()) {
+            return;
+        }
+        Set<String> receivers = destinations.findAtMostOnceReceivers();
+        EffectList.Group refusing = effects.group(Effect.of(
+                Behaviour.REFUSES_DEAD_LETTERS,
+                SettingsChange.QUEUE,
+                Wording.of("will refuse dead letters when full, and their sources will discard them")
+                        .because("their dead-letter-strategy is at-most-once")));
+        newlyLimited.stream()
+                .map(ResolvedQueue::name)
+                .filter(receivers::contains)
+                .forEach(refusing::add);
     }
 
     private void checkSizes(VhostName vhost) {

@@ -1,6 +1,7 @@
 package io.leveret.node.control.effects;
 
 import static io.leveret.model.control.QueueMeasure.BYTES;
+import static io.leveret.model.control.QueueMeasure.CONSUMERS;
 import static io.leveret.model.control.QueueMeasure.MESSAGES;
 import static io.leveret.model.control.QueueMeasure.UNACKED;
 import static io.leveret.node.control.effects.Scenario.VHOST;
@@ -220,6 +221,88 @@ class QueueEffectsTest {
 
         assertThat(sentences(scenario.unbind("amq.fanout", "dead", "")))
                 .contains("1 queue will no longer send rejected and expired messages to queue 'dead'");
+    }
+
+    @Test
+    void aQueueWithoutConsumersStallsWithoutTheTtlThatForwardsItsMessages() {
+        String target = "'x-dead-letter-exchange':'amq.topic'";
+        List.of("q.wait", "q.work", "q.silent").forEach(name -> scenario.declare(name, target));
+        scenario.declare("q.own", target + ",'x-message-ttl':9");
+        scenario.declare("q.unroutable", "'x-dead-letter-exchange':'missing'");
+        scenario.statistics.put("q.work", Map.of(CONSUMERS, 1L));
+        scenario.silentQueues.add("q.silent");
+        scenario.put("p", 0, "'message-ttl':5");
+
+        assertThat(codes(scenario.put("p", 0, "'message-ttl':6"))).isEqualTo("keeps_messages_longer");
+        assertThat(scenario.put("p", 0, ""))
+                .filteredOn(effect -> effect.severity().needsConfirmation())
+                .map(effect -> effect.behaviour() + effect.names())
+                .containsExactly("wait_queue_stalled[q.wait]", "wait_queue_stalled[q.silent]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'x-dead-letter-exchange':'amq.topic' | true
+            'x-dead-letter-exchange':'','x-dead-letter-routing-key':'dead' | true
+            'x-dead-letter-exchange':'amq.topic','x-dead-letter-routing-key':'other' | false
+            'x-dead-letter-exchange':'amq.topic','x-dead-letter-strategy':'at-least-once' | false
+            """)
+    void aRefusingLimitLosesTheDeadLettersThatAreSentAtMostOnce(String arguments, boolean isLoss) {
+        scenario.declare("source", arguments);
+
+        assertThat(names(limitAll(5), Behaviour.REFUSES_DEAD_LETTERS)).isEqualTo(isLoss ? List.of("dead") : List.of());
+        assertThat(limitAll(4).get(0).severity()).isEqualTo(isLoss ? Severity.MESSAGE_LOSS : Severity.INFO);
+        assertThat(codes(limitAll(6))).isEqualTo("holds_more");
+    }
+
+    @Test
+    void findsEachOfManyDeadLetterQueuesBehindOneExchange() {
+        scenario.declare("source", "'x-dead-letter-exchange':'amq.topic'");
+        for (int i = 0; i < 120; i++) {
+            scenario.declare("dead" + i, "");
+            scenario.bind("amq.topic", "dead" + i, "key" + i);
+        }
+
+        assertThat(limitAll(5).get(0).sentence()).startsWith("121 queues will refuse dead letters when full");
+    }
+
+    private List<SettingsChange> limitAll(int length) {
+        return scenario.apply(new DefinitionChange.PutPolicy(
+                policy("limit", ".*", 0, "'overflow':'reject-publish','max-length':" + length)));
+    }
+
+    /** Scripts for release 1.3.0 read {@code risky} in the entry that lists the key. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            'dead-letter-strategy':'at-least-once' | true
+            'dead-letter-exchange':'missing' | true
+            'dead-letter-exchange':'amq.topic' | true
+            'dead-letter-exchange':'missing','dead-letter-strategy':'at-least-once' | false
+            """)
+    void aDeliveryLimitThatDiscardsIsRiskyInItsOwnEntry(String keys, boolean isRisky) {
+        List<SettingsChange> effects = new ArrayList<>();
+        for (int limit : List.of(5, 4)) {
+            effects.addAll(scenario.put("p", 0, RETRY + "," + keys + ",'delivery-limit':" + limit));
+        }
+
+        assertThat(effects)
+                .filteredOn(effect ->
+                        effect.keys().stream().anyMatch(key -> key.key().equals("delivery-limit")))
+                .map(effect -> effect.effect() + " " + effect.isRisky())
+                .containsExactly("gained " + isRisky, "changed " + isRisky);
+    }
+
+    @Test
+    void aStaleZeroDoesNotProveThatADeletedQueueIsEmptyOrUnused() {
+        scenario.hasStaleStatistics = true;
+        scenario.statistics.put("q1", Map.of(MESSAGES, 3L));
+
+        assertThat(sentences(scenario.apply(
+                        new DefinitionChange.DeleteQueue(new QueueName(VHOST, "q1")),
+                        new DefinitionChange.DeleteQueue(new QueueName(VHOST, "q2")))))
+                .containsExactly(
+                        "2 queues with at least 3 messages will be deleted",
+                        "2 queues with an unknown number of consumers will be deleted, which cancels every consumer");
     }
 
     @Test

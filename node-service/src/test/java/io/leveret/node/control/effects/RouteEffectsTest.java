@@ -160,6 +160,30 @@ class RouteEffectsTest {
                 .containsExactly("1 federation link will stop moving messages (upstream 'far')");
     }
 
+    @Test
+    void aFederatedExchangeLosesTheMessagesThatWaitAtItsUpstream() {
+        DefinitionChange deletion = new DefinitionChange.DeleteParameter(VHOST, "federation-upstream", "far");
+        scenario.apply(
+                exchange("main", "topic", false, ""),
+                upstream("'prefetch-count':1"),
+                new DefinitionChange.PutPolicy(policy("p", "main", 0, "'federation-upstream-set':'all'")));
+
+        assertThat(codes(scenario.apply(upstream("'prefetch-count':2")))).isEqualTo("bridge_changed");
+        assertThat(codes(scenario.apply(upstream("'message-ttl':60000")))).isEqualTo("bridge_backlog_deleted");
+        assertThat(scenario.apply(deletion))
+                .map(effect -> effect.severity().code() + ": " + effect.sentence())
+                .containsExactly("message_loss: 1 federation link will stop, and delete the messages that wait at the"
+                        + " source (upstream 'far')");
+
+        scenario.apply(upstream("'resource-cleanup-mode':'never'"));
+        assertThat(codes(scenario.apply(deletion))).isEqualTo("bridge_stopped");
+    }
+
+    private static DefinitionChange upstream(String fields) {
+        return new DefinitionChange.PutParameter(new ParameterDefinition(
+                VHOST, "federation-upstream", "far", parse("'uri':'amqp://far'," + fields), null));
+    }
+
     private static DefinitionChange shovel(VhostName vhost, String name) {
         Map<String, Object> value =
                 parse("'src-uri':'amqp://','src-queue':'q','dest-uri':'amqp://far','dest-queue':'q'");

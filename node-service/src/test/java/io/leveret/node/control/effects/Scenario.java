@@ -39,6 +39,8 @@ final class Scenario implements LiveFacts {
 
     final Set<String> silentQueues = new HashSet<>();
 
+    boolean hasStaleStatistics;
+
     @Nullable
     Long connections = 0L;
 
@@ -130,9 +132,10 @@ final class Scenario implements LiveFacts {
     @Override
     public Statistics statistics(VhostName vhost, List<String> queues) {
         Set<String> requested = Set.copyOf(queues);
-        return (queue, measure) -> silentQueues.contains(queue) || !requested.contains(queue)
+        Statistics values = (queue, measure) -> silentQueues.contains(queue) || !requested.contains(queue)
                 ? null
                 : statistics.getOrDefault(queue, Map.of()).getOrDefault(measure, 0L);
+        return hasStaleStatistics ? Statistics.stale(values) : values;
     }
 
     @Override

@@ -131,6 +131,28 @@ class EffectPreviewsTest {
     }
 
     @Test
+    void warnsThatALimitDiscardsDeadLetters() {
+        put("/vhosts/refusing", "");
+        put("/queues/refusing/dead", "'durable':true");
+        put(
+                "/queues/refusing/q",
+                "'durable':true,'arguments':{'x-message-ttl':0,'x-dead-letter-exchange':'',"
+                        + "'x-dead-letter-routing-key':'dead'}");
+        String policy = "'vhost':'refusing','name':'p','pattern':'^dead$',"
+                + "'definition':{'max-length':1,'overflow':'reject-publish'}";
+
+        assertThat(read("POST", "/policies/preview", policy).findValuesAsString("behaviour"))
+                .containsExactly("refuses_dead_letters", "refuses_when_full");
+
+        put("/policies/refusing/p", policy);
+        String message = "'routing_key':'q','properties':{},'payload':'a','payload_encoding':'string'";
+        await().until(() -> {
+            read("POST", "/exchanges/refusing/amq.default/publish", message);
+            return node.get("/queues/refusing/q/outcomes").body().matches(".*\"target_full\":[1-9].*");
+        });
+    }
+
+    @Test
     void namesShovelsAndUpstreamsOnlyToUsersWhoMayListThem() {
         put("/vhosts/bridged", "");
         addUser("developer", "bridged", ".*");

@@ -96,7 +96,7 @@ public final class ClusterFacts implements LiveFacts {
     @Override
     public Statistics statistics(VhostName vhost, List<String> queues) {
         if (hasSilentNode || queues.size() > MAX_QUEUES_FOR_LIVE_STATS) {
-            return recentStatistics(vhost);
+            return Statistics.stale(recentStatistics(vhost));
         }
         Map<String, QueueFigures> byName = new HashMap<>();
         ClusterView cluster = resources.cluster();
