@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -71,10 +72,15 @@ final class PolicyPreviews {
             return Result.failed("failed: " + response.reason());
         }
         JsonNode preview = response.body();
-        List<SettingsChange> effects = toEffects(
-                request,
-                preview,
-                change -> !change.path("severity").asString("").equals(Severity.INFO.code()));
+        List<SettingsChange> effects;
+        try {
+            effects = toEffects(
+                    request,
+                    preview,
+                    change -> !change.path("severity").asString("").equals(Severity.INFO.code()));
+        } catch (JacksonException e) {
+            return Result.failed("is malformed.");
+        }
         List<String> warnings = new ArrayList<>(EffectFormatter.ONE_VHOST.warnings(effects));
         warnings.addAll(remarks(preview));
         return new Result(warnings, preview);
