@@ -46,9 +46,9 @@ public record UploadResult(
 
     /** Estimates the heap that this result retains. With pruning, a tiny file can have a very large plan. */
     long estimateBytes() {
-        long lines = errors.size() + effects().effects().size();
+        long lines = (long) errors.size() + effects().effects().size();
         if (plan != null) {
-            lines += plan.kept().size() + plan.notes().size();
+            lines += (long) plan.kept().size() + plan.notes().size();
             lines += plan.changes().stream()
                     .mapToLong(change -> 1L + change.fields().size())
                     .sum();
