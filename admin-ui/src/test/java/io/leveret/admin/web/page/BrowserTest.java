@@ -46,7 +46,8 @@ class BrowserTest extends BrowserFixture {
         assertThat(NODE.changes()).noneMatch(change -> change.method().equals("PUT"));
         picture("policies-confirm");
         confirm.click();
-        await().until(ExpectedConditions.textToBePresentInElementLocated(By.cssSelector("[aria-label=Done]"), "two-copies"));
+        await().until(ExpectedConditions.textToBePresentInElementLocated(
+                By.cssSelector("[aria-label=Done]"), "two-copies"));
         assertThat(browser.findElement(By.id("policy-rows")).getText())
                 .contains("two-copies")
                 .contains("ha-mode: exactly")
@@ -398,7 +399,8 @@ class BrowserTest extends BrowserFixture {
 
     /** Waits for the page with this message, which is the result of the last click. */
     private static void done(String sentence) {
-        await().until(ExpectedConditions.textToBePresentInElementLocated(By.cssSelector("[aria-label=Done]"), sentence));
+        await().until(ExpectedConditions.textToBePresentInElementLocated(
+                By.cssSelector("[aria-label=Done]"), sentence));
     }
 
     @Test
