@@ -39,6 +39,7 @@ final class QueueProbe {
     static final int HOUR_MILLIS = 3_600_000;
 
     private static final long CONFIRM_TIMEOUT_MILLIS = 60_000;
+    private static final String BARRIER_ID = "barrier";
 
     private final Vhost vhost;
     private final String queue;
@@ -193,22 +194,36 @@ final class QueueProbe {
         causedReasons.add("expired");
     }
 
-    /** Deletes the dead letters that wait for a target. A move takes only those, and none that is in flight. */
-    private void awaitEmpty() {
-        String moves = vhost.path("queues", queue, "moves");
+    /**
+     * Deletes the dead letters that wait for a target. A move takes none that is in flight, but does take those that
+     * still wait for the disk. The confirm of a persistent barrier message shows that the earlier ones are past that.
+     */
+    private void awaitEmpty() throws Exception {
+        assertThat(publish(message("expired").expiration("0").deliveryMode(2).messageId(BARRIER_ID), 0))
+                .as("the confirm of the barrier in %s", queue)
+                .isTrue();
+        assertThat(drain()).as("expired messages in %s", queue).isEmpty();
         Vhost.await(queue + " is empty").until(() -> {
             if (fetchOutcomes().path("messages").asLong() == 0) {
                 return true;
             }
-            JsonNode id = vhost.call("POST", moves, Map.of("action", "delete", "filter", Map.of("state", "unacked")))
-                    .path("id");
-            JsonNode move = Vhost.await("the move ends")
-                    .until(
-                            () -> findMove(moves, id),
-                            progress -> !progress.path("state").asString().equals("running"));
-            hasHeldDeadLetters |= move.path("moved").asLong() > 0;
+            deletePending(Map.of("state", "unacked", "message_id", BARRIER_ID));
+            hasHeldDeadLetters |= deletePending(Map.of("state", "unacked")) > 0;
             return false;
         });
+    }
+
+    /** Returns the number of dead letters that it has deleted. */
+    private long deletePending(Map<String, String> filter) throws Exception {
+        String moves = vhost.path("queues", queue, "moves");
+        JsonNode id = vhost.call("POST", moves, Map.of("action", "delete", "filter", filter))
+                .path("id");
+        return Vhost.await("the move ends")
+                .until(
+                        () -> findMove(moves, id),
+                        progress -> !progress.path("state").asString().equals("running"))
+                .path("moved")
+                .asLong();
     }
 
     private JsonNode findMove(String path, JsonNode id) throws Exception {
