@@ -157,6 +157,13 @@ class HostileInputIT {
         refused("PUT", "/api/queues/%2F/q", "{'a':[" + "{},".repeat(2_000_000) + "]}", "values");
     }
 
+    @Test
+    void anImpossibleNameIsNotTakenForAnOlderRelease() throws Exception {
+        Cluster.Answer answer = send("POST", "/api/exchanges/" + LONG + "/x/explain-route", "{\"routing_key\":\"k\"}");
+
+        assertThat(answer.status()).isEqualTo(404);
+    }
+
     private void refused(String method, String target, String body, String reason) throws Exception {
         Cluster.Answer answer = send(method, target, body);
         if (answer.status() != 400 || !answer.body().contains(reason)) {

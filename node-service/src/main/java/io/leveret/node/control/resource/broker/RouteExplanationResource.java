@@ -43,14 +43,12 @@ public final class RouteExplanationResource {
     }
 
     private HandlerResponse explain(ControlRequest request) {
-        ExchangeName name = ExchangeResource.name(request);
+        ExchangeName name = parseName(request);
         DefinitionsImage image = resources.cluster().image().definitions();
         VirtualHost vhost = vhosts.get().find(name.vhost());
         ExchangeDefinition exchange = image.exchange(name);
         if (vhost == null || exchange == null) {
-            // Callers take the generic 404 to mean that the node runs an earlier release.
-            throw new ControlApiException(
-                    404, "not_found", vhost == null ? "no vhost '" + name.vhost() + "'" : "no exchange " + name);
+            throw notFound(vhost == null ? "no vhost '" + name.vhost() + "'" : "no exchange " + name);
         }
         List<String> warnings = new ArrayList<>();
         if (exchange.isInternal()) {
@@ -60,6 +58,19 @@ public final class RouteExplanationResource {
             warnings.add("The node has no majority, so its definitions may be out of date.");
         }
         return HandlerResponse.ok(new RouteExplainer(vhost, image).explain(parseMessage(request, name), warnings));
+    }
+
+    private static ExchangeName parseName(ControlRequest request) {
+        try {
+            return ExchangeResource.name(request);
+        } catch (ControlApiException e) {
+            throw e.status() == 404 ? notFound("no vhost or exchange can have this name") : e;
+        }
+    }
+
+    /** Callers take the generic 404 to mean that the node runs an earlier release. */
+    private static ControlApiException notFound(String reason) {
+        return new ControlApiException(404, "not_found", reason);
     }
 
     private static Message parseMessage(ControlRequest request, ExchangeName exchange) {
