@@ -13,6 +13,7 @@ import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.deadletter.DeadLetterRouter;
 import io.leveret.node.broker.discard.DeletedQueueLog;
+import io.leveret.node.broker.discard.DiscardHistory;
 import io.leveret.node.broker.discard.UnroutableLog;
 import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.move.MessageMoveManager;
@@ -127,6 +128,7 @@ final class BrokerComponents {
     final LocalStatistics statistics;
     final LocalLeaders leaders;
     final UnroutableLog unroutable;
+    final DiscardHistory discards = () -> new DiscardHistory.Snapshot(List.of(), Set.of());
 
     final ListenerControl listeners;
     final LocalDefinitions definitions;

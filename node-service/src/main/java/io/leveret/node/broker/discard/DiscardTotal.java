@@ -1,0 +1,32 @@
+package io.leveret.node.broker.discard;
+
+import io.leveret.model.view.DiscardCause;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recent discards of one queue or exchange for one reason, summed over all nodes and leaders. Times are in
+ * milliseconds since the epoch, by this node's clock.
+ *
+ * @param count the number of discards since the last hour without any
+ * @param unacknowledged how many of them no operator has acknowledged
+ * @param burst the most unacknowledged discards within about {@link #BURST_MILLIS}, which does not fall as time passes
+ * @param isSustained whether accepted messages have been discarded for a diagnosis period, and still are
+ * @param isDiagnosed false if the queue's {@code diagnosis-period} is 0
+ * @param isTemporary whether the queue is or was exclusive or auto-delete
+ * @param cause the setting behind the latest sampled discard, or null if it is unknown
+ * @param target the full queue that refused the latest sampled dead letter, or null
+ */
+public record DiscardTotal(
+        DiscardKey key,
+        long count,
+        long unacknowledged,
+        long burst,
+        long firstAtMillis,
+        long lastAtMillis,
+        boolean isSustained,
+        boolean isDiagnosed,
+        boolean isTemporary,
+        @Nullable DiscardCause cause,
+        @Nullable String target) {
+    public static final long BURST_MILLIS = 300_000;
+}
