@@ -302,7 +302,7 @@ public final class NodeClient implements BrokerQueries, BrokerCommands {
 
     /** Returns the request's timeout. It grows with the size of an import, which responds only when complete. */
     private Duration timeout(Request request) {
-        // Verifying a standby cluster waits for the replication link, so it needs the longer timeout.
+        // Verifying a passive cluster waits for the replication link, so it needs the longer timeout.
         boolean isVerifying = request.call().operation() == StandbyOperations.VERIFY;
         Duration baseTimeout = request.isChange() || isVerifying || request.waitsForBackends()
                 ? settings.commandTimeout()

@@ -23,7 +23,7 @@ public record VhostRow(StandbyView view) {
             String messages,
             @Nullable String reason) {}
 
-    /** A standby cluster that replicates a vhost from this one. */
+    /** A passive cluster that replicates a vhost from this one. */
     public record Follower(
             String name,
             Pill state,

@@ -16,7 +16,7 @@ public enum Group {
     FEDERATION("Federation plugin"),
     MQTT("MQTT plugin"),
     MIGRATION("Migration"),
-    STANDBY("Active-passive replication"),
+    PASSIVE("Passive cluster"),
     POLICIES("Policies"),
     VHOSTS("Virtual hosts"),
     CONFIGURATION("Configuration and Environment"),

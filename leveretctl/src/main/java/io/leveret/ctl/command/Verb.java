@@ -60,6 +60,11 @@ public record Verb(String name, Group group, String summary, Arguments arguments
         return new Verb(name, group, summary, arguments, List.of(verbOptions), action);
     }
 
+    /** Returns the same command under a former name. */
+    public Verb deprecatedAlias(String formerName) {
+        return new Verb(formerName, Group.DEPRECATED, "The former name of '" + name + "'", arguments, options, action);
+    }
+
     public String usageLine(String program) {
         return Stream.of(
                         Stream.of(program, "[--node <node>] [--longnames] [--quiet]", name),

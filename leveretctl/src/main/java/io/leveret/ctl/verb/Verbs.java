@@ -7,8 +7,8 @@ import io.leveret.ctl.verb.access.PermissionVerbs;
 import io.leveret.ctl.verb.access.UserVerbs;
 import io.leveret.ctl.verb.bridge.FederationVerbs;
 import io.leveret.ctl.verb.bridge.MigrateVerb;
+import io.leveret.ctl.verb.bridge.PassiveVerbs;
 import io.leveret.ctl.verb.bridge.ShovelVerbs;
-import io.leveret.ctl.verb.bridge.StandbyVerbs;
 import io.leveret.ctl.verb.cluster.FeatureVerbs;
 import io.leveret.ctl.verb.cluster.MemberVerbs;
 import io.leveret.ctl.verb.cluster.NodeVerbs;
@@ -96,7 +96,7 @@ public final class Verbs {
                     TimelineVerbs.all(),
                     SetAsideVerbs.all(),
                     ShovelVerbs.all(),
-                    StandbyVerbs.all(),
+                    PassiveVerbs.all(),
                     StoreVerbs.all(),
                     SupportVerbs.all(() -> Verbs.ALL),
                     ThreadVerbs.all(),

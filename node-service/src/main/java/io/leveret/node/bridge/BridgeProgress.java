@@ -27,7 +27,7 @@ public final class BridgeProgress {
      * @param lastTransferMillis the time of the last transfer; 0 if there was none
      * @param unroutable the number of messages that reached no queue at the target
      * @param isIdle whether there is nothing to transfer: no consumer is waiting, or the source queue does not exist
-     * @param remaining the number of messages still to transfer; negative unless the bridge feeds a standby cluster
+     * @param remaining the number of messages still to transfer; negative unless the bridge feeds a passive cluster
      * @param caughtUpToMillis the time, in epoch milliseconds, up to which all publishes were transferred; 0 if unknown
      */
     public record Snapshot(

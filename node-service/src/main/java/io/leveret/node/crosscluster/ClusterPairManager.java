@@ -63,7 +63,7 @@ public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
         return linkServer.handle(vhost, request);
     }
 
-    /** Whether this is a release 1.0.0 poll: version 1, type 3 and a digest, unlike a "standby follow" check. */
+    /** Whether this is a release 1.0.0 poll: version 1, type 3 and a digest, unlike a "passive follow" check. */
     private static boolean isLegacyPoll(byte[] request) {
         return request.length > 2 + Long.BYTES
                 && request[0] == 1
@@ -79,7 +79,7 @@ public final class ClusterPairManager extends VhostTaskManager<PairMonitor> {
     public void removeRemoteUris(VhostName vhost) throws LinkException {
         new LocalVhost(services, vhost).updateState((current, image) -> {
             if (current.role() != VhostReplicationState.Role.ACTIVE) {
-                throw new LinkException("vhost '" + vhost + "' is not active here. Run 'standby promote' first");
+                throw new LinkException("vhost '" + vhost + "' is not active here. Run 'passive promote' first");
             }
             return current.withSource(List.of());
         });

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one step of {@code standby verify}, which compares a passive vhost's messages with the active one's: see
+ * Runs one step of {@code passive verify}, which compares a passive vhost's messages with the active one's: see
  * docs/internals/replication.md, "Verification". A step compares checksums for about a second, and then rechecks the
  * messages found on only one side, so that the next step needs only a cursor. Holds at most a page of names, two pages
  * of checksums and {@link #MAX_SUSPECTS} further ids. Deterministic, and not thread-safe.

@@ -22,7 +22,7 @@ record LegacyReplicationLink(ParameterDefinition parameter, List<String> source)
         return ParameterDefinition.isStandbyLink(parameter.component(), parameter.value());
     }
 
-    /** Returns the vhost's 0.3.0 replication shovel, if it may run and is unchanged since {@code standby follow}. */
+    /** Returns the vhost's 0.3.0 replication shovel, if it may run and is unchanged since {@code passive follow}. */
     static Optional<LegacyReplicationLink> find(DefinitionsImage image, VhostName vhost) {
         ParameterDefinition parameter = image.parameter(vhost, ShovelReader.COMPONENT, VhostReplicationState.LINK_NAME);
         ShovelDefinition shovel = parameter == null || !isLegacyLink(parameter) ? null : ShovelReader.read(parameter);

@@ -167,7 +167,7 @@ public final class LinkServer implements AutoCloseable {
         List<String> uris = provided.isEmpty() ? local.source() : provided;
         if (uris.isEmpty()) {
             throw new LinkException(
-                    "it has no address of this cluster yet. Give this cluster's AMQP URIs to 'standby switchover'");
+                    "it has no address of this cluster yet. Give this cluster's AMQP URIs to 'passive switchover'");
         }
         try (RemoteClusterConnection remote =
                 RemoteClusterConnection.connect(uris, vhost.name(), 0, services.clock())) {

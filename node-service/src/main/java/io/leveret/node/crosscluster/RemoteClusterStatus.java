@@ -44,7 +44,7 @@ public record RemoteClusterStatus(String vhost, String cluster, boolean isActive
 
     static String dualActiveWarning(String vhost, String remoteName) {
         return "vhost '" + vhost + "' is active both here and in the other cluster (" + remoteName
-                + "), so their messages diverge. Run 'standby follow' on the cluster that should be passive";
+                + "), so their messages diverge. Run 'passive follow' on the cluster that should be passive";
     }
 
     private long ageMillis() {

@@ -35,7 +35,7 @@ final class VerificationContext implements CopyVerifier.Clusters, AutoCloseable 
             try {
                 if (!remote.send(new LinkRequest.Hello()).site().pair().isSame(state.pair())) {
                     throw new LinkException("the other cluster is not the one that this vhost was copied from, has lost"
-                            + " its data, or has not been copied yet. Nothing was compared: see 'standby status'");
+                            + " its data, or has not been copied yet. Nothing was compared: see 'passive status'");
                 }
                 return new VerificationContext(local, links, pause, remote);
             } catch (LinkException e) {

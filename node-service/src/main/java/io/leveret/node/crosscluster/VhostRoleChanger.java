@@ -77,7 +77,7 @@ final class VhostRoleChanger {
         VhostSiteInfo site = remote.send(new LinkRequest.Hello()).site();
         if (site.belongsTo(local.services().store().cluster())) {
             throw new LinkException(
-                    "the URI leads to this cluster. Run 'standby follow' on the passive cluster, with the URIs of the active one");
+                    "the URI leads to this cluster. Run 'passive follow' on the passive cluster, with the URIs of the active one");
         } else if (site.role() == VhostReplicationState.Role.PASSIVE) {
             throw new LinkException("vhost '" + local.name()
                     + "' is passive in the other cluster. Name the active cluster, or promote that one first");

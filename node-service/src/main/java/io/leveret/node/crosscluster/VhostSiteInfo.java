@@ -90,15 +90,15 @@ record VhostSiteInfo(
     @Nullable
     String incompatibilityReason(VhostReplicationState passive) {
         String hint =
-                ". The copy here is kept: run 'standby promote' to use it, or 'standby follow --force' to replace it";
+                ". The copy here is kept: run 'passive promote' to use it, or 'passive follow --force' to replace it";
         if (!pair.isSame(passive.pair())) {
             return "the other cluster is not the one that this vhost was copied from, or has lost its data" + hint;
         } else if (role == VhostReplicationState.Role.PASSIVE) {
             return hasHandedOverTo(passive)
                     ? null
                     : passive.pair().term() > pair.term()
-                            ? "the other cluster has not finished the switchover yet. If it cannot, run 'standby promote' there"
-                            : "the other cluster is passive, too. Run 'standby promote' on one of them";
+                            ? "the other cluster has not finished the switchover yet. If it cannot, run 'passive promote' there"
+                            : "the other cluster is passive, too. Run 'passive promote' on one of them";
         } else if (pair.term() < passive.pair().term() || isRolledBack(passive)) {
             return "the other cluster is older than the copy here, as after the restore of a backup or a forced start"
                     + hint;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** {@code standby verify}, and the status of the active side. */
+/** {@code passive verify}, and the status of the active side. */
 class PairChecksTest extends TwoClusters {
     private Map<String, JsonNode> verify() {
         Map<String, JsonNode> queues = new TreeMap<>();

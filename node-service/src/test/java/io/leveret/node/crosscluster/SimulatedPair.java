@@ -227,7 +227,7 @@ public final class SimulatedPair implements ActiveClusterClient, Randomness {
         }
     }
 
-    /** As {@code standby follow --force} does. */
+    /** As {@code passive follow --force} does. */
     private void followAnew() throws LinkException {
         local.updateState((current, image) -> current.with(VhostReplicationState.Role.PASSIVE)
                 .with(VhostReplicationState.Pair.NONE)

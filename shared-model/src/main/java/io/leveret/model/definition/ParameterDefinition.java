@@ -29,7 +29,7 @@ public record ParameterDefinition(
         return component.equals(VHOST_LIMITS) || component.equals(OPERATOR_POLICY) || isStandbyLink(component, value);
     }
 
-    /** Returns whether the parameter is a standby replication shovel, whose URIs hold an administrator password. */
+    /** Returns whether the parameter is a passive cluster's replication shovel, whose URIs hold an administrator password. */
     public static boolean isStandbyLink(String component, Object value) {
         return component.equals("shovel")
                 && value instanceof Map<?, ?> shovel

@@ -11,7 +11,7 @@ import io.leveret.model.QueueName;
 public enum QueueKind {
     /** A queue that a client has declared. */
     ORDINARY,
-    /** Receives a copy of each publish in the vhost, for a standby cluster on release 0.3.0. Administrators only. */
+    /** Receives a copy of each publish in the vhost, for a passive cluster on release 0.3.0. Administrators only. */
     STANDBY,
     /** Holds the messages of a delayed-message exchange until they are due. Users can only browse it. */
     DELAY,

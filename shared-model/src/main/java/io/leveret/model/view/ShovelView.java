@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param moved the number of messages that this node has moved
  * @param movedAt when the last message was moved, in UTC
  * @param unroutable the number of messages that the target routed to no queue
- * @param waiting for a shovel that replicates to a standby cluster, the number of messages not yet moved
- * @param lagSeconds for a shovel that replicates to a standby cluster, the time since it was last fully caught up
+ * @param waiting for a shovel that replicates to a passive cluster, the number of messages not yet moved
+ * @param lagSeconds for a shovel that replicates to a passive cluster, the time since it was last fully caught up
  * @param definedIn the file and the node of a static shovel; null for a dynamic one
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)

@@ -28,7 +28,7 @@ class ActiveAccidentsIT {
                 SiteLoad load = new SiteLoad(List.of(three.amqpPort(3)), "/", 1)) {
             Site passive = site(one, 1);
             load.fill(100);
-            passive.ctl("standby", "follow", Site.uris(site(three, 2).ports()));
+            passive.ctl("passive", "follow", Site.uris(site(three, 2).ports()));
             passive.catchUp();
 
             three.kill(3);
@@ -40,11 +40,11 @@ class ActiveAccidentsIT {
 
             assertThat(passive.setAside()).isEqualTo(100);
             await().untilAsserted(
-                            () -> assertThat(passive.ctl("standby", "status")).contains("has 100 set-aside messages"));
+                            () -> assertThat(passive.ctl("passive", "status")).contains("has 100 set-aside messages"));
             await().untilAsserted(() -> assertThat(one.request(one.metricsUrl(1), "GET", "", Site.PATIENCE)
                             .body())
                     .contains("leveret_standby_messages_set_aside{vhost=\"/\"} 100"));
-            assertThat(passive.ctl("standby", "switchover", Site.uris(passive.ports())))
+            assertThat(passive.ctl("passive", "switchover", Site.uris(passive.ports())))
                     .contains("is active.", "has 100 set-aside messages")
                     .doesNotContain("with all messages");
         }
@@ -59,7 +59,7 @@ class ActiveAccidentsIT {
             Site active = site(one, 1);
             Site passive = site(other, 1);
             load.fill(20);
-            passive.ctl("standby", "follow", Site.uris(active.ports()));
+            passive.ctl("passive", "follow", Site.uris(active.ports()));
             passive.catchUp();
             Path copy = one.directory().resolve("copy");
             one.stop(1);
@@ -80,10 +80,10 @@ class ActiveAccidentsIT {
                                     .contains("older than the copy here"));
             assertThat(passive.messages(2)).extracting(each -> each.length).containsExactly(40, 20);
 
-            passive.ctl("standby", "promote");
+            passive.ctl("passive", "promote");
             String uris = Site.uris(passive.ports());
-            assertThat(one.ctl(1, "standby", "follow", uris).err()).contains("add --force");
-            active.ctl("standby", "follow", "--force", uris);
+            assertThat(one.ctl(1, "passive", "follow", uris).err()).contains("add --force");
+            active.ctl("passive", "follow", "--force", uris);
             active.catchUp();
             assertThat(active.assertSameAs(passive, 2)).isEqualTo(60);
             assertThat(active.setAside()).isEqualTo(50);

@@ -129,13 +129,13 @@ class DuplicatesIT {
             ctl(active, 1, "restore", backup);
             assertThat(countAfterPublishing(active, "a", "b", "c")).isEqualTo(3);
 
-            far.ctl("standby", "follow", Site.uris(List.of(active.amqpPort(1))));
+            far.ctl("passive", "follow", Site.uris(List.of(active.amqpPort(1))));
             far.catchUp();
             assertThat(countAfterPublishing(active, "d")).isEqualTo(4);
             far.catchUp();
             active.kill(1);
             await().until(() -> far.link().path("state").asString().equals("terminated"));
-            far.ctl("standby", "promote");
+            far.ctl("passive", "promote");
             assertThat(countAfterPublishing(passive, "a", "b", "c", "d", "e")).isEqualTo(5);
         }
     }

@@ -60,7 +60,7 @@ class LargeStandbyIT {
                 load.start(RATE);
                 measure("warming up");
                 measure("no passive cluster");
-                second.ctl("standby", "follow", Site.uris(relay.ports()));
+                second.ctl("passive", "follow", Site.uris(relay.ports()));
                 System.out.printf(
                         "%,d messages in %d queues were copied in %,d ms%n", BACKLOG, QUEUES, second.catchUp());
                 measureWithPassive();
@@ -163,7 +163,7 @@ class LargeStandbyIT {
         }
         load.stop();
         long until = second.copiedUntil();
-        second.ctl("standby", "promote");
+        second.ctl("passive", "promote");
         BitSet there = second.numbers(QUEUES);
         assertThat(load.lost(0, until, there)).isEmpty();
         // An ack is noted before it is sent.
@@ -173,7 +173,7 @@ class LargeStandbyIT {
                 "failover: the copy was %,d ms behind, and lacked %,d confirmed messages%n", lostAt - until, missing);
 
         first.cluster().startTheDead();
-        first.ctl("standby", "follow", Site.uris(second.ports()));
+        first.ctl("passive", "follow", Site.uris(second.ports()));
         long millis = first.catchUp();
         first.assertSameAs(second, QUEUES);
         assertThat(first.setAside()).isGreaterThanOrEqualTo(missing);
@@ -195,7 +195,7 @@ class LargeStandbyIT {
             awaitLoad(3);
             passive.catchUp();
             int from = load.sent();
-            passive.ctl("standby", "switchover", Site.uris(passive.ports()));
+            passive.ctl("passive", "switchover", Site.uris(passive.ports()));
             awaitLoad(1);
             pauses.add(load.longestPauseMillis(from));
         }

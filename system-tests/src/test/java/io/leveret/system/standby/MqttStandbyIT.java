@@ -31,13 +31,13 @@ class MqttStandbyIT {
         mqtt.createSession(oldPort, "monitor", "status/+");
         MqttClient returning = mqtt.connectDevice(oldPort, "a");
         returning.publish("config", "deleted", 1 | RETAIN);
-        to.ctl("standby", "follow", Site.uris(from.ports()));
+        to.ctl("passive", "follow", Site.uris(from.ports()));
         to.catchUp();
         mqtt.expectUnavailable(newPort);
         mqtt.connectDevice(oldPort, "b");
         returning.publish("config", "", 1 | RETAIN);
 
-        assertThat(to.ctl("standby", "switchover", Site.uris(to.ports()))).contains("is active with all messages");
+        assertThat(to.ctl("passive", "switchover", Site.uris(to.ports()))).contains("is active with all messages");
 
         returning.expect(MqttPacket.Type.DISCONNECT);
         mqtt.connectDevice(newPort, "a");
@@ -55,7 +55,7 @@ class MqttStandbyIT {
         from.cluster().kill(1);
         await().until(() -> to.link().path("state").asString().equals("terminated"));
 
-        to.ctl("standby", "promote");
+        to.ctl("passive", "promote");
 
         mqtt.connectDevice(newPort, "a");
         expectMessages(mqtt.resumeSession(newPort, "monitor"), "c online", "a online", "c offline");

@@ -62,11 +62,11 @@ class StandbyClusterIT {
                 far.catchUp();
                 expectStatus(far);
 
-                assertThat(far.ctl("standby", "switchover", Site.uris(far.ports())))
+                assertThat(far.ctl("passive", "switchover", Site.uris(far.ports())))
                         .contains("is active with all messages");
                 awaitLoad(load);
                 near.catchUp();
-                near.ctl("standby", "switchover");
+                near.ctl("passive", "switchover");
                 awaitLoad(load);
                 assertThat(load.unmarked()).isZero();
                 assertThat(near.setAside()).isZero();
@@ -84,8 +84,8 @@ class StandbyClusterIT {
     }
 
     private static void expectStatus(Site passive) throws Exception {
-        assertThat(passive.ctl("standby", "status")).contains("messages_waiting\tlag_seconds", VHOST + "\trunning");
-        assertThat(passive.ctl("standby", "status", "--queues")).contains(VHOST + "\t" + SiteLoad.queue(QUEUES - 1));
+        assertThat(passive.ctl("passive", "status")).contains("messages_waiting\tlag_seconds", VHOST + "\trunning");
+        assertThat(passive.ctl("passive", "status", "--queues")).contains(VHOST + "\t" + SiteLoad.queue(QUEUES - 1));
         Cluster cluster = passive.cluster();
         assertThat(cluster.get("/api" + PercentEncoding.path("standby", VHOST)).path("queues"))
                 .hasSize(QUEUES);
@@ -114,12 +114,12 @@ class StandbyClusterIT {
         await().until(() -> passive.link().path("state").asString().equals("terminated"));
         long until = passive.copiedUntil();
 
-        assertThat(passive.ctl("standby", "promote")).contains("is active.", "Replication lag at promotion");
+        assertThat(passive.ctl("passive", "promote")).contains("is active.", "Replication lag at promotion");
 
         BitSet there = passive.numbers(QUEUES);
         assertThat(until).isGreaterThan(acked);
         assertThat(load.lost(0, until, there)).isEmpty();
         assertThat(load.acked(settled, acked, there)).isEmpty();
-        assertThat(passive.cluster().ctl(1, "standby", "promote").err()).contains("it is already active");
+        assertThat(passive.cluster().ctl(1, "passive", "promote").err()).contains("it is already active");
     }
 }

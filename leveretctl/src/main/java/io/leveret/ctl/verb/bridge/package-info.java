@@ -1,4 +1,4 @@
-/** Commands that connect clusters: shovels, federation, migration and active-passive replication. */
+/** Commands that connect clusters: shovels, federation, migration and passive clusters. */
 @NullMarked
 package io.leveret.ctl.verb.bridge;
 

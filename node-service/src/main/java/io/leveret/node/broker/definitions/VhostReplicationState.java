@@ -68,7 +68,7 @@ public record VhostReplicationState(
     /** Returns the error message for clients of a passive vhost. */
     public static String passiveMessage(VhostName vhost) {
         return "vhost '" + vhost + "' is passive: it replicates from another cluster. Use the active cluster, or run"
-                + " 'leveretctl standby promote' here";
+                + " 'leveretctl passive promote' here";
     }
 
     /** Returns whether this vhost is, or was, paired with one in another cluster. */

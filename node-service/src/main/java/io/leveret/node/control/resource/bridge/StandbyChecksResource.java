@@ -54,7 +54,7 @@ public final class StandbyChecksResource {
         NodeName owner = VhostTaskManager.owner(image, vhost);
         if (image.definitions().role(vhost) != VhostReplicationState.Role.PASSIVE || owner == null) {
             throw ControlApiException.badRequest(
-                    "vhost '" + vhost + "' is not passive here. Run 'standby verify' on the passive cluster");
+                    "vhost '" + vhost + "' is not passive here. Run 'passive verify' on the passive cluster");
         }
         resources.requireFeature(Feature.STANDBY_VERIFY);
         return new RequestForwarder(resources.cluster())

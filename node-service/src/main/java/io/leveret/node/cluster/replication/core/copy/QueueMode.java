@@ -5,6 +5,6 @@ public enum QueueMode {
     SERVING,
     /** During a switchover: in-flight publishes and acks are accepted, but nothing is delivered or expires. */
     PAUSED,
-    /** The queue is a standby copy. Only cross-cluster replication modifies it, and publishes are held back. */
+    /** The queue is a passive copy. Only cross-cluster replication modifies it, and publishes are held back. */
     PASSIVE
 }

@@ -9,27 +9,27 @@ import java.util.List;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/** The Admin &gt; Replication page, which shows whether each vhost is active or passive, and its replication lag. */
+/** The Admin &gt; Passive cluster page, which shows whether each vhost is active or passive, and its lag. */
 @Page
-class StandbyPage {
+class PassivePage {
     private final BrokerQueries queries;
 
-    StandbyPage(BrokerQueries queries) {
+    PassivePage(BrokerQueries queries) {
         this.queries = queries;
     }
 
-    @GetMapping("/replication")
+    /** {@code /replication} is the address of the page up to release 1.3.0. */
+    @GetMapping({"/passive", "/replication"})
     @RequiresTag(Tag.MONITORING)
-    String replication(Model model) {
+    String list(Model model) {
         List<VhostRow> rows = queries.find(StandbyOperations.LIST.at()).stream()
                 .flatMap(List::stream)
-                .map(standby -> standby.link() == null
-                        ? standby
-                        : queries.find(StandbyOperations.GET.at(standby.vhost()))
-                                .orElse(standby))
+                .map(view -> view.link() == null
+                        ? view
+                        : queries.find(StandbyOperations.GET.at(view.vhost())).orElse(view))
                 .map(VhostRow::new)
                 .toList();
         model.addAttribute("rows", rows);
-        return "standby/list";
+        return "passive/list";
     }
 }

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Runs {@code standby verify} and prints the results. Holds one result row per queue. Not thread-safe. */
-final class StandbyVerification {
+/** Runs {@code passive verify} and prints the results. Holds one result row per queue. Not thread-safe. */
+final class CopyVerification {
     private static final List<String> COLUMNS =
             List.of("vhost", "name", "result", "compared", "different", "missing", "extra", "skipped", "reason");
     private static final int EXIT_DIFFERENT = 1;
@@ -23,7 +23,7 @@ final class StandbyVerification {
     private final Invocation call;
     private final List<JsonNode> rows = new ArrayList<>();
 
-    StandbyVerification(Invocation call) {
+    CopyVerification(Invocation call) {
         this.call = call;
     }
 

@@ -20,8 +20,8 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The {@code standby} command, which manages replication from an active cluster to a passive one. */
-public final class StandbyVerbs {
+/** The {@code passive} command, which manages replication from an active cluster to a passive one. */
+public final class PassiveVerbs {
     private static final List<String> COLUMNS = List.of(
             "vhost", "state", "messages_waiting", "lag_seconds", "messages_moved", "messages_unroutable", "reason");
     private static final List<String> QUEUE_COLUMNS =
@@ -29,14 +29,14 @@ public final class StandbyVerbs {
     private static final String SET_ASIDE_FIELD = "messages_set_aside";
     private static final int SWITCHOVER_SECONDS = 120;
 
-    private StandbyVerbs() {}
+    private PassiveVerbs() {}
 
     public static List<Verb> all() {
-        return List.of(Verb.of(
-                        "standby",
-                        Group.STANDBY,
+        Verb passive = Verb.of(
+                        "passive",
+                        Group.PASSIVE,
                         "Replicates from an active cluster, displays the replication lag, verifies the copy, or makes this passive cluster active",
-                        StandbyVerbs::run)
+                        PassiveVerbs::run)
                 .withArguments(
                         "(follow <amqp_uri>[,<amqp_uri> ...] | status | verify [<queue>] | switchover [<amqp_uri>[,<amqp_uri> ...]] | promote | forget)",
                         1,
@@ -45,7 +45,8 @@ public final class StandbyVerbs {
                         Option.VHOST,
                         Option.flag("--force", "follow: replaces a vhost that is in use, and sets its messages aside"),
                         Option.flag("--queues", "status: lists each queue"),
-                        Option.flag("--followers", "status: lists only the active vhosts and their followers")));
+                        Option.flag("--followers", "status: lists only the active vhosts and their followers"));
+        return List.of(passive, passive.deprecatedAlias("standby"));
     }
 
     private static void run(Invocation call) {
@@ -64,8 +65,8 @@ public final class StandbyVerbs {
         } else if (subcommand.equals("promote") && extraArgs == 0) {
             promote(call);
         } else if (subcommand.equals("verify") && extraArgs <= 1) {
-            new StandbyVerification(call)
-                    .run(passiveVhosts(call, "'standby verify'"), extraArgs == 0 ? null : call.arg(1));
+            new CopyVerification(call)
+                    .run(passiveVhosts(call, "'passive verify'"), extraArgs == 0 ? null : call.arg(1));
         } else if (subcommand.equals("forget") && extraArgs == 0) {
             forgetRemoteCluster(call);
         } else {
@@ -93,7 +94,7 @@ public final class StandbyVerbs {
                     + warning.asString());
         } else {
             call.printInfo("This cluster now replicates from the active one in virtual host '" + call.vhost()
-                    + "'. 'standby status' shows the replication lag.");
+                    + "'. 'passive status' shows the replication lag.");
         }
     }
 
@@ -123,7 +124,7 @@ public final class StandbyVerbs {
         return vhosts;
     }
 
-    /** Fetches the shovels that release 0.3.0 used for standby replication, except those of converted vhosts. */
+    /** Fetches the shovels that release 0.3.0 used as replication links, except those of converted vhosts. */
     private static List<JsonNode> fetchLegacyLinks(Invocation call, List<JsonNode> converted) {
         List<JsonNode> shovels =
                 call.send(BridgeOperations.SHOVELS.at()).values().stream().toList();
@@ -161,7 +162,7 @@ public final class StandbyVerbs {
                     .printList();
         }
         if (showsFollowers) {
-            StandbyFollowerTable.print(call, active);
+            FollowerTable.print(call, active);
         }
         paired.forEach(vhost -> setAsideLine(vhost).ifPresent(call::printInfo));
         active.stream()
@@ -227,12 +228,12 @@ public final class StandbyVerbs {
                                     ? "still waits for "
                                             + link.path("switchover").asString()
                                     : "was interrupted")
-                            + ". Check 'standby status' on both clusters");
+                            + ". Check 'passive status' on both clusters");
         } else if (finalStatus.has("promoted")) {
             throw CtlException.error(
                     CtlException.UNAVAILABLE,
                     "virtual host '" + vhost
-                            + "' was promoted before the switchover had finished, so messages may be missing. Check 'standby status' on both clusters");
+                            + "' was promoted before the switchover had finished, so messages may be missing. Check 'passive status' on both clusters");
         }
         return finalStatus;
     }

@@ -7,7 +7,7 @@ import io.leveret.model.view.StandbyView;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class StandbyPageTest extends WithoutBrowserTest {
+class PassivePageTest extends WithoutBrowserTest {
     @Test
     void showsRolesAndTheLagOfEachQueue() throws Exception {
         StandbyView.Link link =
@@ -20,7 +20,7 @@ class StandbyPageTest extends WithoutBrowserTest {
         NODE.shows("/standby/shop", passive);
         logIn("guest", "pw");
 
-        assertThat(get("/replication").body())
+        assertThat(get("/passive").body())
                 .contains("passive, failing", "cannot connect to &lt;b&gt;", "amqps://site-a", ">active<")
                 .containsSubsequence("Queues of virtual host shop", "late", "not complete", "quick", "0.3 s", "1,204");
     }
@@ -32,9 +32,10 @@ class StandbyPageTest extends WithoutBrowserTest {
         NODE.shows("/standby", List.of(active.with(List.of(follower), "vhost 'shop' is active both here and there")));
         logIn("guest", "pw");
 
-        assertThat(get("/replication").body())
+        assertThat(get("/passive").body())
                 .contains("active in both clusters", "is active both here and there")
                 .containsSubsequence(
                         "Followers of virtual host shop", "&lt;site-b&gt;", "running", "0.3 s", "0.7 s ago");
+        assertThat(get("/replication").body()).as("the former address").contains("<h1>Passive cluster", "site-b");
     }
 }

@@ -8,12 +8,12 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Prints the section of {@code standby status} for the vhosts that are active in this cluster. */
-final class StandbyFollowerTable {
+/** Prints the section of {@code passive status} for the vhosts that are active in this cluster. */
+final class FollowerTable {
     private static final List<String> COLUMNS =
             List.of("vhost", "role", "follower", "state", "lag_seconds", "last_seen_seconds", "reason");
 
-    private StandbyFollowerTable() {}
+    private FollowerTable() {}
 
     /** Prints one row per follower (a passive cluster that replicates a vhost), or one for a vhost without any. */
     static void print(Invocation call, List<JsonNode> vhosts) {

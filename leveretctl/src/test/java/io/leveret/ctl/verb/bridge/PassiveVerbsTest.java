@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class StandbyVerbsTest extends CtlTest {
+class PassiveVerbsTest extends CtlTest {
     private static final String VERIFY = "POST /standby/%2F/verify";
 
     private void answer(String request, String json) {
@@ -31,7 +31,7 @@ class StandbyVerbsTest extends CtlTest {
         answer("POST /standby/%2F/switchover", "{}");
         answer("GET /standby/%2F", "{'vhost':'/','role':'active','" + field + "':1}");
 
-        Run run = run("standby", "switchover");
+        Run run = run("passive", "switchover");
 
         assertThat(run.status()).isEqualTo(status);
         assertThat(run.out() + run.err()).contains(line);
@@ -47,16 +47,17 @@ class StandbyVerbsTest extends CtlTest {
                 "[{'vhost':'/','role':'active','followers':[{'name':'b','state':'running','lag_ms':2300,'last_seen_ms':400}]},"
                         + "{'vhost':'shop','role':'active','followers':[],'warning':'both are active'}]");
 
-        Run plain = run("standby", "status");
-        Run quiet = run("-q", "standby", "status");
+        Run plain = run("passive", "status");
+        Run quiet = run("-q", "passive", "status");
 
         assertThat(plain.out()).contains("/\tactive\tb\trunning\t2\t0", "shop\tactive\t\t\t\t\tno passive cluster");
         assertThat(quiet.out()).isBlank();
+        assertThat(run("standby", "status")).as("the former name").isEqualTo(plain);
         assertThat(List.of(plain, quiet)).allMatch(each -> each.err().contains("Warning: both are active"));
-        assertThat(run("standby", "status", "--followers", "--formatter", "json")
+        assertThat(run("passive", "status", "--followers", "--formatter", "json")
                         .out())
                 .contains("\"follower\":\"b\"");
-        assertThat(run("standby", "verify").err()).contains("Run 'standby verify' on the passive cluster");
+        assertThat(run("passive", "verify").err()).contains("Run 'passive verify' on the passive cluster");
     }
 
     @ParameterizedTest
@@ -77,7 +78,7 @@ class StandbyVerbsTest extends CtlTest {
             }
         };
 
-        Run run = run("standby", "verify");
+        Run run = run("passive", "verify");
 
         assertThat(run.status()).isEqualTo(status);
         assertThat(run.out()).contains("1 of 2 queues done, 10 messages compared", "/\ta\t" + result, "/\tb\tequal\t7");
@@ -88,9 +89,9 @@ class StandbyVerbsTest extends CtlTest {
     @Test
     void verifyFailsOnAnOldNodeAndForAnUnknownQueue() {
         answer("GET /standby", "[{'vhost':'/','role':'passive','link':{}}]");
-        assertThat(run("standby", "verify").err()).contains("older release");
+        assertThat(run("passive", "verify").err()).contains("older release");
 
         answer(VERIFY, "{'queues':[" + queue("typo", "deleted") + "],'queues_total':1}");
-        assertThat(run("standby", "verify", "typo").status()).isEqualTo(65);
+        assertThat(run("passive", "verify", "typo").status()).isEqualTo(65);
     }
 }
