@@ -19,7 +19,7 @@ public record DiagnosisPanel(List<Row> rows, long total, String gap) {
     /** A queue and its diagnosis. */
     public record Row(String vhost, String name, String link, String messages, DiagnosisNotice notice) {
         public String silenceLink() {
-            return Paths.silence(vhost, name, notice.diagnosis().kind());
+            return Paths.silence(vhost, name, notice.diagnosis().silenceKind());
         }
     }
 

@@ -60,7 +60,7 @@ public record DiscardPanel(List<Row> rows, boolean isFull, String gap) {
             return Paths.silence(
                     item.vhost(),
                     name(),
-                    (item.isExchange() ? DiagnosisKind.UNROUTABLE : DiagnosisKind.DISCARDING).word());
+                    item.isExchange() ? DiagnosisKind.UNROUTABLE.word() : "discarding:" + item.reason());
         }
     }
 

@@ -12,7 +12,8 @@ import io.leveret.admin.web.text.Paths;
 import io.leveret.model.api.Operation;
 import io.leveret.model.api.SilenceOperations;
 import io.leveret.model.control.SilenceRequest;
-import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.SilenceKind;
+import java.util.List;
 import java.util.Map;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -33,7 +34,18 @@ class SilencePages {
     }
 
     /** What the form is about to silence. */
-    record Subject(String vhost, String name, String kind, String label) {}
+    public record Subject(String vhost, String name, SilenceKind kind) {
+        /** Returns the kinds among which the user must choose, because the link has named no reason. */
+        public List<SilenceKind> choices() {
+            return kind.coversAllReasons()
+                    ? SilenceKind.REASONS.stream().map(SilenceKind::of).toList()
+                    : List.of();
+        }
+
+        public String label() {
+            return kind.coversAllReasons() ? kind.diagnosis().label() : kind.label();
+        }
+    }
 
     @GetMapping("/silences")
     String list(
@@ -42,9 +54,10 @@ class SilencePages {
             @RequestParam(defaultValue = "") String kind,
             @ModelAttribute("frame") PageFrame frame,
             Model model) {
-        if (DiagnosisKind.of(kind) != null) {
+        SilenceKind parsed = SilenceKind.parse(kind);
+        if (parsed != null) {
             NoAccessException.requireVhostAccess(frame.user(), in);
-            model.addAttribute("subject", new Subject(in, name, kind, DiagnosisKind.labelOf(kind)));
+            model.addAttribute("subject", new Subject(in, name, parsed));
         }
         model.addAttribute("silences", SilenceRow.all(queries, frame));
         return "overview/silences";
@@ -68,7 +81,7 @@ class SilencePages {
                 new SilenceRequest(null, seconds.isEmpty() ? null : Integer.valueOf(seconds), fields.get("note"));
         return apply(
                 SilenceOperations.set(in, name, kind).withBody(request),
-                "“" + DiagnosisKind.labelOf(kind) + "” is silenced for " + name + ".",
+                "“" + SilenceKind.labelOf(kind) + "” is silenced for " + name + ".",
                 name + " was deleted, or a node runs an older release, which has no silences.",
                 flash);
     }
@@ -83,7 +96,7 @@ class SilencePages {
         NoAccessException.requireVhostAccess(frame.user(), in);
         return apply(
                 SilenceOperations.clear(in, name, kind),
-                "“" + DiagnosisKind.labelOf(kind) + "” is reported again for " + name + ".",
+                "“" + SilenceKind.labelOf(kind) + "” is reported again for " + name + ".",
                 "The silence has already ended.",
                 flash);
     }

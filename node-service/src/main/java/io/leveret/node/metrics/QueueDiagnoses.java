@@ -3,16 +3,14 @@ package io.leveret.node.metrics;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
-import io.leveret.model.definition.MqttQueueNames;
-import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.DiagnosedQueue;
 import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.DiagnosisKind;
 import io.leveret.model.view.DiscardSummary;
 import io.leveret.node.broker.deadletter.DeadLetterQueues;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Expectations;
 import io.leveret.node.broker.definitions.QueuePause;
-import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.diagnosis.FlowDiagnoser;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.diagnosis.QueueContext;
@@ -68,24 +66,14 @@ public final class QueueDiagnoses {
 
     private static QueueContext context(DefinitionsImage image, QueueName queue, boolean isDeadLetterQueue, long now) {
         QueuePause pause = image.pause(queue);
+        Expectations expectations = new Expectations(image, now);
         return new QueueContext(
                 isDeadLetterQueue,
                 image.consumerHistory(queue),
                 pause == null || pause.hasEnd() ? 0 : now - pause.sinceMillis(),
-                kind -> isExpected(image, queue, kind, now));
-    }
-
-    /**
-     * Passive and internal queues have no consumers, but the latter can fail to pass on delayed messages. An MQTT session
-     * exists to keep messages while its client is offline.
-     */
-    private static boolean isExpected(DefinitionsImage image, QueueName queue, DiagnosisKind kind, long now) {
-        return image.role(queue.vhost()) == VhostReplicationState.Role.PASSIVE
-                || (QueueKind.of(queue).isInternal()
-                        && kind != DiagnosisKind.DEAD_LETTERS_BLOCKED
-                        && kind != DiagnosisKind.DISCARDING)
-                || (kind == DiagnosisKind.NO_CONSUMER && MqttQueueNames.isSubscription(queue.value()))
-                || image.isSilenced(queue.vhost(), queue.value(), kind, now);
+                kind -> expectations.isExpected(queue, kind),
+                discards -> expectations.isSilenced(queue.vhost(), queue.value(), discards.reason())
+                        || Expectations.isIntended(queue.value(), discards.reason(), discards.cause(), false));
     }
 
     /** Diagnoses all queues. {@code flows} may block, and is not always called. */
@@ -117,7 +105,7 @@ public final class QueueDiagnoses {
             for (RecentDiscards discards : flow.discards()) {
                 if (discards.concernsQueue()
                         && flow.periodMillis() > 0
-                        && !isExpected(image, queue, DiagnosisKind.DISCARDING, now)) {
+                        && !new Expectations(image, now).isSilenced(queue.vhost(), queue.value(), discards.reason())) {
                     summaries.add(summary(queue.vhost(), "queue", queue.value(), discards, flow.periodMillis()));
                 }
             }
@@ -130,7 +118,7 @@ public final class QueueDiagnoses {
             Map<ExchangeName, RecentDiscards> dropped, DefinitionsImage image, long nowMillis) {
         List<DiscardSummary> summaries = new ArrayList<>();
         dropped.forEach((exchange, discards) -> {
-            if (!image.isSilenced(exchange.vhost(), exchange.value(), DiagnosisKind.UNROUTABLE, nowMillis)) {
+            if (!new Expectations(image, nowMillis).isSilenced(exchange.vhost(), exchange.value(), discards.reason())) {
                 summaries.add(summary(
                         exchange.vhost(),
                         "exchange",

@@ -348,6 +348,11 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
     }
 
     @Override
+    public boolean isTopic(String exchange) {
+        return true;
+    }
+
+    @Override
     public String protocolLabel() {
         return options.protocolLabel();
     }

@@ -311,6 +311,11 @@ final class StompChannel implements Session, ChannelCommands.Runner, Receipts.Cl
     }
 
     @Override
+    public boolean isTopic(String exchange) {
+        return exchange.equals("amq.topic");
+    }
+
+    @Override
     public void returnMessage(Message message) {
         throw new IllegalStateException("no SEND is mandatory");
     }

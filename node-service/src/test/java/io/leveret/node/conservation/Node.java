@@ -113,7 +113,7 @@ final class Node {
                 ClusterReplies.register(queues, transport, loop, dice),
                 vhostName -> null,
                 (vhostName, exchange, copies) -> {},
-                (exchange, message, isReturned) -> {},
+                (exchange, message, fate) -> {},
                 pool);
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(store, queues, loop, dice, publishing));
         replicas.context().setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, scheduler)::createSink);

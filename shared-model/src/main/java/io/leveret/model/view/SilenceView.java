@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * @param vhost the name of the vhost
  * @param type {@code queue} or {@code exchange}
  * @param name the name of the queue or exchange
- * @param kind the kind of diagnosis, such as {@code no_consumer}
+ * @param kind the kind of diagnosis, such as {@code no_consumer}. Discards for one reason have a kind such as
+ *     {@code discarding:expired}, whereas {@code discarding} covers all reasons.
  * @param since when the silence was set, in milliseconds since the epoch
  * @param until when it ends, in milliseconds since the epoch; absent if it is permanent
  * @param note why the problem is expected; may be empty

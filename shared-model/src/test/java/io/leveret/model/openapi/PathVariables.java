@@ -19,7 +19,8 @@ final class PathVariables {
             case "source" -> "The name of the source exchange.";
             case "kind" ->
                 operation.template().pattern().contains("/silences/")
-                        ? "The kind of diagnosis: for a queue one such as `no_consumer`, and for an exchange `unroutable`."
+                        ? "The kind of diagnosis: for a queue one such as `no_consumer` or `discarding:expired`, and for an"
+                                + " exchange `unroutable`. Without a reason, `discarding` covers all reasons."
                         : "The kind of destination: `q` for a queue, or `e` for an exchange.";
             case "destination" -> "The name of the destination queue or exchange.";
             case "key" -> "The `properties_key` of the binding.";

@@ -172,7 +172,7 @@ class OverviewFindingsIT {
         checkLayout("findings-queue");
         operator.clicks("This is expected");
         operator.enters("Duration", "permanently");
-        operator.enters("Note", "Runs at <b>night");
+        operator.enters("Why is this expected?", "Runs at <b>night");
         checkLayout("findings-silence");
         operator.clicks("Silence it");
         operator.reads("#silences", "batch", "permanently", "Runs at <b>night", "amq.topic");

@@ -4,7 +4,7 @@ import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.api.SilenceOperations;
-import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.SilenceKind;
 import io.leveret.model.view.SilenceView;
 import java.time.Instant;
 import java.util.List;
@@ -38,7 +38,7 @@ public record SilenceRow(SilenceView silence) {
     }
 
     public String label() {
-        return DiagnosisKind.labelOf(silence.kind());
+        return SilenceKind.labelOf(silence.kind());
     }
 
     public String duration() {

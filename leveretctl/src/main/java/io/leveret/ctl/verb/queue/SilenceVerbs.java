@@ -9,6 +9,7 @@ import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
 import io.leveret.model.api.SilenceOperations;
 import io.leveret.model.api.VhostOperations;
+import io.leveret.model.view.SilenceKind;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -21,7 +22,8 @@ import tools.jackson.databind.node.StringNode;
 /** Commands that list, set and end the silences of diagnoses. */
 public final class SilenceVerbs {
     private static final List<String> DEFAULT_COLUMNS = List.of("vhost", "name", "kind", "until", "note");
-    private static final Set<String> COLUMNS = Set.of("vhost", "type", "name", "kind", "since", "until", "note");
+    private static final Set<String> COLUMNS =
+            Set.of("vhost", "type", "name", "kind", "reason", "since", "until", "note");
 
     private SilenceVerbs() {}
 
@@ -30,7 +32,8 @@ public final class SilenceVerbs {
                 Verb.of(
                                 "set_silence",
                                 Group.MONITORING,
-                                "Marks a kind of diagnosis as expected for a queue, or 'unroutable' for an exchange",
+                                "Marks a problem of a queue as expected, such as no_consumer or discarding:expired,"
+                                        + " or 'unroutable' for an exchange",
                                 SilenceVerbs::set)
                         .withArguments("<name> <kind>")
                         .withOptions(
@@ -69,7 +72,9 @@ public final class SilenceVerbs {
     }
 
     private static String describe(Invocation call) {
-        return call.arg(1) + " for '" + call.arg(0) + "' in vhost '" + call.vhost() + "'";
+        SilenceKind kind = SilenceKind.parse(call.arg(1));
+        String scope = kind != null && kind.coversAllReasons() ? " (all reasons)" : "";
+        return call.arg(1) + scope + " for '" + call.arg(0) + "' in vhost '" + call.vhost() + "'";
     }
 
     /** Returns the silences. Fails with distinct messages for a missing vhost and for a node of an older release. */
@@ -90,9 +95,18 @@ public final class SilenceVerbs {
         for (JsonNode silence : silences) {
             Map<String, JsonNode> row = new HashMap<>();
             columns.forEach(column -> row.put(column, formatIfTime(silence.path(column))));
+            row.replace("reason", StringNode.valueOf(reason(silence.path("kind").asString())));
             listing.add(row);
         }
         listing.printStream();
+    }
+
+    private static String reason(String word) {
+        SilenceKind kind = SilenceKind.parse(word);
+        if (kind == null || kind.reason() == null) {
+            return kind != null && kind.coversAllReasons() ? "all" : "";
+        }
+        return kind.reason().word();
     }
 
     private static JsonNode formatIfTime(JsonNode value) {

@@ -97,10 +97,10 @@ final class RouteResolver {
     /** Counts a delayed message or a will that has no route at its exchange. */
     void recordUnroutable(Message message) {
         if (QueueKind.of(queue) == QueueKind.DELAY) {
-            services.vhosts().recordUnroutable(DelayQueue.exchangeOf(queue), message);
+            services.vhosts().recordUnroutable(DelayQueue.exchangeOf(queue), message, false);
         } else {
             Message will = willOf(message).message();
-            services.vhosts().recordUnroutable(new ExchangeName(queue.vhost(), will.exchange()), will);
+            services.vhosts().recordUnroutable(new ExchangeName(queue.vhost(), will.exchange()), will, true);
         }
     }
 

@@ -16,7 +16,6 @@ import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.TopicPermissionDefinition;
 import io.leveret.model.definition.UserDefinition;
 import io.leveret.model.definition.VhostDefinition;
-import io.leveret.model.view.DiagnosisKind;
 import io.leveret.node.broker.definitions.BindingOrder.Target;
 import io.leveret.node.broker.diagnosis.ConsumerHistory;
 import java.util.Collection;
@@ -287,11 +286,6 @@ public final class DefinitionsImage {
     /** Returns the silences of a vhost, including expired ones. */
     public SortedMap<Silence.Key, Silence> silences(VhostName vhost) {
         return inVhost(silences, vhost);
-    }
-
-    public boolean isSilenced(VhostName vhost, String name, DiagnosisKind kind, long nowMillis) {
-        Silence silence = silences.containsKey(vhost) ? silences(vhost).get(Silence.Key.of(vhost, name, kind)) : null;
-        return silence != null && silence.isActive(nowMillis);
     }
 
     /** Returns what the queue's leaders have recorded about its consumers. */

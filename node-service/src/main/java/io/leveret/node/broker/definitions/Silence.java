@@ -2,6 +2,7 @@ package io.leveret.node.broker.definitions;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.SilenceKind;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import java.util.Comparator;
@@ -13,15 +14,15 @@ import java.util.Comparator;
 public record Silence(Key key, long sinceMillis, long untilMillis, String note) {
     public static final long PERMANENT = Long.MAX_VALUE;
 
-    /** The identity of a silence. The kind is a string, so that those of later releases can be stored. */
+    /** The identity of a silence. The kind is the word of a {@link SilenceKind}, so that later releases can add some. */
     public record Key(VhostName vhost, boolean isExchange, String name, String kind) implements Comparable<Key> {
         private static final Comparator<Key> ORDER = Comparator.comparing(Key::vhost)
                 .thenComparing(Key::isExchange)
                 .thenComparing(Key::name)
                 .thenComparing(Key::kind);
 
-        public static Key of(VhostName vhost, String name, DiagnosisKind kind) {
-            return new Key(vhost, kind == DiagnosisKind.UNROUTABLE, name, kind.word());
+        public static Key of(VhostName vhost, String name, SilenceKind kind) {
+            return new Key(vhost, kind.diagnosis() == DiagnosisKind.UNROUTABLE, name, kind.word());
         }
 
         /** Returns "queue" or "exchange". */

@@ -83,10 +83,17 @@ public final class FlowDiagnoser {
     private @Nullable Diagnosis findProblemOrDiscards() {
         Diagnosis problem = backlog.length() > 0 ? findProblem() : null;
         for (RecentDiscards discards : flow.discards()) {
-            if (discards.concernsQueue() && isSustained(discards, period) && isReported(DiagnosisKind.DISCARDING)) {
+            if (discards.concernsQueue()
+                    && isSustained(discards, period)
+                    && !context.expectedDiscards().test(discards)) {
                 String text = DiagnosisFormat.discards(discards);
                 return problem == null
-                        ? warning(DiagnosisKind.DISCARDING, discards.runMillis(), text)
+                        ? new Diagnosis(
+                                DiagnosisKind.DISCARDING.word(),
+                                Diagnosis.WARNING,
+                                text,
+                                discards.runMillis() / 1_000,
+                                discards.reason().word())
                         : new Diagnosis(
                                 problem.kind(), problem.severity(), problem.text() + "; " + text, problem.seconds());
             }

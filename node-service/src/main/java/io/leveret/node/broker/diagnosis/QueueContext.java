@@ -8,7 +8,12 @@ import java.util.function.Predicate;
  *
  * @param history what the queue's leaders have recorded about its consumers
  * @param pausedMillis how long the queue has been paused without an end time; 0 if it is not
- * @param silenced tests whether a kind of problem is expected
+ * @param silenced tests whether a kind of problem with the backlog is expected
+ * @param expectedDiscards tests whether the discards for one reason are expected
  */
 public record QueueContext(
-        boolean receivesDeadLetters, ConsumerHistory history, long pausedMillis, Predicate<DiagnosisKind> silenced) {}
+        boolean receivesDeadLetters,
+        ConsumerHistory history,
+        long pausedMillis,
+        Predicate<DiagnosisKind> silenced,
+        Predicate<RecentDiscards> expectedDiscards) {}

@@ -3,12 +3,12 @@ package io.leveret.node.broker.discard;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
-import io.leveret.model.view.DiagnosisKind;
 import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
+import io.leveret.node.broker.definitions.Expectations;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.Message;
@@ -135,13 +135,14 @@ public final class OutcomeRegistry {
         @Override
         public void retainAfterDeletion(
                 MessageOutcome reason, long count, List<RecentDiscards> earlier, DefinitionsImage lastImage) {
-            if (definitions.get().vhost(queue.vhost()) == null
-                    || lastImage.isSilenced(
-                            queue.vhost(), queue.value(), DiagnosisKind.DISCARDING, clock.currentTimeMillis())) {
+            if (definitions.get().vhost(queue.vhost()) == null) {
                 return;
             }
-            earlier.forEach(discards -> deletedQueues.add(queue, discards));
-            if (count > 0) {
+            Expectations expectations = new Expectations(lastImage, clock.currentTimeMillis());
+            earlier.stream()
+                    .filter(discards -> !expectations.isSilenced(queue.vhost(), queue.value(), discards.reason()))
+                    .forEach(discards -> deletedQueues.add(queue, discards));
+            if (count > 0 && !expectations.isSilenced(queue.vhost(), queue.value(), reason)) {
                 String property = lastImage.owner(queue) == null ? "auto_delete" : "exclusive";
                 DiscardCause cause = switch (reason) {
                     case QUEUE_EXPIRED -> findCause(PolicyKey.EXPIRES, null, lastImage);

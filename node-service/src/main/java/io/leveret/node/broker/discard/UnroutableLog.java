@@ -15,6 +15,7 @@ import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.Unroutable;
 import io.leveret.node.runtime.NodeClock;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,9 +52,9 @@ public final class UnroutableLog implements DefinitionsListener {
         this.sinceMillis = clock.currentTimeMillis();
     }
 
-    /** Records a message that reached no queue. {@code isReturned} means that its publisher is notified. */
-    public void add(ExchangeName exchange, Message message, boolean isReturned) {
-        (isReturned ? totalReturned : totalDropped).increment();
+    /** Records a message that reached no queue. */
+    public void add(ExchangeName exchange, Message message, Unroutable fate) {
+        (fate == Unroutable.RETURNED ? totalReturned : totalDropped).increment();
         ExchangeEntry entry = entries.get(exchange);
         if (entry == null) {
             entry = entries.computeIfAbsent(exchange, name -> new ExchangeEntry());
@@ -62,7 +64,7 @@ public final class UnroutableLog implements DefinitionsListener {
                 return;
             }
         }
-        entry.add(exchange, message, isReturned);
+        entry.add(exchange, message, fate);
     }
 
     @Override
@@ -80,6 +82,7 @@ public final class UnroutableLog implements DefinitionsListener {
         ExchangeEntry entry = entries.remove(exchange);
         if (entry != null) {
             samples.remove(entry);
+            samples.remove(entry.unwantedMeter);
         }
     }
 
@@ -100,7 +103,10 @@ public final class UnroutableLog implements DefinitionsListener {
 
     public List<DiscardView> samples(ExchangeName exchange) {
         ExchangeEntry entry = entries.get(exchange);
-        return entry == null ? List.of() : samples.get(entry);
+        return entry == null
+                ? List.of()
+                : DiscardSamples.newestFirst(
+                        Stream.concat(samples.get(entry).stream(), samples.get(entry.unwantedMeter).stream()));
     }
 
     /** Returns the exchanges that have dropped a message within the last hour. */
@@ -122,19 +128,27 @@ public final class UnroutableLog implements DefinitionsListener {
     private final class ExchangeEntry {
         private final DiscardMeter dropMeter = new DiscardMeter(MessageOutcome.UNROUTABLE);
         private final DiscardMeter returnMeter = new DiscardMeter(MessageOutcome.RETURNED);
+        /** Owns its samples, so that a busy topic without subscribers does not evict those of lost messages. */
+        private final DiscardMeter unwantedMeter = new DiscardMeter(MessageOutcome.UNROUTABLE);
+
         private WeakReference<CauseResolver> cachedResolver = new WeakReference<>(null);
         private long dropped;
         private long returned;
 
-        synchronized void add(ExchangeName exchange, Message message, boolean isReturned) {
+        synchronized void add(ExchangeName exchange, Message message, Unroutable fate) {
+            boolean isReturned = fate == Unroutable.RETURNED;
             dropped += isReturned ? 0 : 1;
             returned += isReturned ? 1 : 0;
-            DiscardMeter meter = isReturned ? returnMeter : dropMeter;
+            DiscardMeter meter = switch (fate) {
+                case RETURNED -> returnMeter;
+                case LOST -> dropMeter;
+                case UNWANTED -> unwantedMeter;
+            };
             if (meter.mark(now(), PERIOD_MILLIS)) {
                 DiscardView sample = DiscardSamples.sample(
                         clock.currentTimeMillis(), meter.reason(), message, findCause(exchange), null);
                 meter.onSampled(sample);
-                samples.add(this, sample);
+                samples.add(fate == Unroutable.UNWANTED ? unwantedMeter : this, sample);
             }
         }
 

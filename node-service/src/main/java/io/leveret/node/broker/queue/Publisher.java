@@ -48,6 +48,11 @@ public interface Publisher {
         return false;
     }
 
+    /** Whether the protocol presents this exchange as topics, which need not have subscribers. */
+    default boolean isTopic(String exchange) {
+        return false;
+    }
+
     /** Whether the publish that is being sent may wait briefly, to share its fsync with the following ones. */
     default boolean mayLinger() {
         return false;

@@ -15,6 +15,7 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.Unroutable;
 import io.leveret.node.broker.vhost.PublishSource.Rule;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -220,8 +221,7 @@ public final class PublishPath {
         if (source.has(Rule.STATISTICS)) {
             requireNonNull(user).counts.recordPublish(vhost, message.exchange(), queues.size());
             if (routed.destinationCount() == 0 && !assigner.hasOtherDestination()) {
-                boolean isReturned = source == PublishSource.HTTP || publisher.isMandatory();
-                services.unroutable().add(new ExchangeName(vhost, message.exchange()), message, isReturned);
+                recordUnroutable(publisher, message);
             }
         }
         // Do not trace a trace message that a shovel republishes, because that could loop forever.
@@ -241,6 +241,15 @@ public final class PublishPath {
         List<ReplyAddress> replies = routed.replies();
         for (int i = 0; i < replies.size(); i++) {
             services.replies().deliver(publisher, assigner.numberFor(null, message), replies.get(i), message);
+        }
+    }
+
+    private void recordUnroutable(Publisher publisher, Message message) {
+        ExchangeName exchange = new ExchangeName(vhost, message.exchange());
+        if (source == PublishSource.HTTP || publisher.isMandatory()) {
+            services.unroutable().add(exchange, message, Unroutable.RETURNED);
+        } else {
+            services.recordDropped(exchange, message, publisher.isTopic(message.exchange()));
         }
     }
 }

@@ -2,7 +2,9 @@ package io.leveret.node.broker.vhost;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
+import io.leveret.node.broker.definitions.Expectations;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.Unroutable;
 import io.leveret.node.runtime.MessagePool;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +24,12 @@ public record PublishServices(
         PublishRecorder totals,
         UnroutableRecorder unroutable,
         MessagePool memory) {
+    /** Records an unroutable message whose publisher is not notified. */
+    void recordDropped(ExchangeName exchange, Message message, boolean isForTopic) {
+        boolean isUnwanted = Expectations.isUnwanted(exchange, message.routingKey(), isForTopic);
+        unroutable.add(exchange, message, isUnwanted ? Unroutable.UNWANTED : Unroutable.LOST);
+    }
+
     @FunctionalInterface
     public interface PublishRecorder {
         void recordPublish(VhostName vhost, String exchange, int queueCount);
@@ -30,6 +38,6 @@ public record PublishServices(
     /** Records messages that reached no queue. Thread-safe. */
     @FunctionalInterface
     public interface UnroutableRecorder {
-        void add(ExchangeName exchange, Message message, boolean isReturned);
+        void add(ExchangeName exchange, Message message, Unroutable fate);
     }
 }

@@ -65,9 +65,9 @@ public final class VirtualHosts {
         return new ConfirmAggregator(executor, memory(), true, source, MessageOutcome.ACKED);
     }
 
-    /** Records a delayed message that had no route when it was due. */
-    public void recordUnroutable(ExchangeName exchange, Message message) {
-        services.publishing().unroutable().add(exchange, message, false);
+    /** Records a delayed message or an MQTT will that had no route when it was due. */
+    public void recordUnroutable(ExchangeName exchange, Message message, boolean isWill) {
+        services.publishing().recordDropped(exchange, message, isWill);
     }
 
     private MessagePool memory() {

@@ -20,6 +20,11 @@ public interface ChannelContext {
         return LoginAttempts.AMQP;
     }
 
+    /** Whether the protocol presents this exchange as topics, which need not have subscribers. */
+    default boolean isTopic(String exchange) {
+        return false;
+    }
+
     /** Sends an ack or nack for a publish or, if {@code isMultiple}, for all unconfirmed ones up to this tag. */
     void confirm(long tag, boolean isMultiple, boolean isConfirmed);
 

@@ -328,6 +328,11 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     @Override
+    public boolean isTopic(String exchange) {
+        return channel.isTopic(exchange);
+    }
+
+    @Override
     public boolean hasOtherDestination() {
         return isCurrentStored;
     }

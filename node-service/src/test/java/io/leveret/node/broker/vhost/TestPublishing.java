@@ -27,7 +27,7 @@ public final class TestPublishing {
                 replies,
                 vhost -> null,
                 (vhost, exchange, queues) -> {},
-                (exchange, message, isReturned) -> {},
+                (exchange, message, fate) -> {},
                 memory);
     }
 }

@@ -245,7 +245,7 @@ final class ClusterFixture implements AutoCloseable {
                     replies,
                     vhost -> null,
                     (vhost, exchange, copies) -> {},
-                    (exchange, message, isReturned) -> {},
+                    (exchange, message, fate) -> {},
                     pool);
             VirtualHosts vhosts =
                     new VirtualHosts(new VhostServices(store, directory, loop(0), new SecureRandomness(), publishing));

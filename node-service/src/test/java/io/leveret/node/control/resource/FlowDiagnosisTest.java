@@ -337,9 +337,45 @@ class FlowDiagnosisTest {
     }
 
     @Test
+    void aSilenceForOneReasonHidesNoOther() throws Exception {
+        String path = "/queues/%2F/capped/silences/discarding";
+        fill("capped", 33, Map.of("x-max-length", 31));
+        expect(400, "must be one of: expired, maxlen", node.ask("PUT", path + ":acked", ""));
+        expect(400, node.ask("PUT", "/queues/%2F/capped/silences/growing:maxlen", ""));
+        expect(201, node.ask("PUT", path + ":maxlen", ""));
+        expect(201, node.ask("PUT", path + ":duplicate", ""));
+        for (int i = 0; i < 30; i++) {
+            channel.basicReject(channel.basicGet("capped", false).getEnvelope().getDeliveryTag(), false);
+        }
+        await().untilAsserted(() -> assertThat(discards("capped")).isEqualTo(Map.of("rejected", 30L)));
+        assertThat(node.get("/silences").body()).contains("\"kind\":\"discarding:maxlen\"");
+
+        expect(201, node.ask("PUT", path, ""));
+        assertThat(discards("capped")).isEmpty();
+        expect(204, node.ask("DELETE", path, ""));
+        assertThat(discards("capped")).containsOnlyKeys("rejected");
+
+        expect(
+                201,
+                node.ask("PUT", "/policies/%2F/unused", "{\"pattern\":\"^capped$\",\"definition\":{\"expires\":1}}"));
+        await().untilAsserted(
+                () -> assertThat(discards("capped")).isEqualTo(Map.of("rejected", 30L, "queue_expired", 1L)));
+    }
+
+    private static Map<String, Long> discards(String name) {
+        return list("{\"limit\":100}").discards().items().stream()
+                .filter(item -> item.name().equals(name))
+                .collect(Collectors.toMap(DiscardSummary::reason, DiscardSummary::messages, Long::sum));
+    }
+
+    @Test
     void theDefaultExchangeReportsUnroutableMessagesUntilItIsSilenced() throws Exception {
+        channel.basicPublish("", "amq.gen-of-a-client-that-has-left", null, new byte[1]);
         channel.basicPublish("", "misspelt", null, new byte[1]);
         channel.waitForConfirmsOrDie(60_000);
+        await().untilAsserted(() -> assertThat(discards("")).isEqualTo(Map.of("unroutable", 1L)));
+        assertThat(get("/exchanges/%2F/amq.default/outcomes").path("unroutable").asInt())
+                .isEqualTo(2);
         assertThat(list("{\"limit\":100}").discards().items())
                 .filteredOn(DiscardSummary::isExchange)
                 .map(DiscardSummary::name)

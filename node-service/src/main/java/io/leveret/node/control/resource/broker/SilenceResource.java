@@ -5,6 +5,8 @@ import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.api.SilenceOperations;
 import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.model.view.SilenceKind;
 import io.leveret.model.view.SilenceView;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -78,9 +80,13 @@ public final class SilenceResource {
         return Silence.Key.of(name.vhost(), name.value(), kind(request, DiagnosisKind.UNROUTABLE::equals));
     }
 
-    private static DiagnosisKind kind(ControlRequest request, Predicate<DiagnosisKind> isAllowed) {
-        DiagnosisKind kind = DiagnosisKind.of(request.pathParam("kind"));
-        if (kind == null || !isAllowed.test(kind)) {
+    private static SilenceKind kind(ControlRequest request, Predicate<DiagnosisKind> isAllowed) {
+        String word = request.pathParam("kind");
+        SilenceKind kind = SilenceKind.parse(word);
+        if (kind == null && word.startsWith("discarding:") && isAllowed.test(DiagnosisKind.DISCARDING)) {
+            throw ControlApiException.badRequest("the reason for discards must be one of: "
+                    + SilenceKind.REASONS.stream().map(MessageOutcome::word).collect(Collectors.joining(", ")));
+        } else if (kind == null || !isAllowed.test(kind.diagnosis())) {
             throw ControlApiException.badRequest("the kind of diagnosis must be one of: "
                     + Stream.of(DiagnosisKind.values())
                             .filter(isAllowed)

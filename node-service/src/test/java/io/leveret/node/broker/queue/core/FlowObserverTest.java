@@ -102,7 +102,13 @@ class FlowObserverTest {
         return flow.get() == null
                 ? null
                 : FlowDiagnoser.diagnose(
-                        flow.get(), new QueueContext(receivesDeadLetters, recorded, 0, silenced::contains));
+                        flow.get(),
+                        new QueueContext(
+                                receivesDeadLetters,
+                                recorded,
+                                0,
+                                silenced::contains,
+                                discards -> silenced.contains(DiagnosisKind.DISCARDING)));
     }
 
     private String text() {
