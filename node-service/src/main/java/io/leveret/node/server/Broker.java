@@ -202,6 +202,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     settings.amqp(identity, handshakePool),
                     resources,
                     faultHandler);
+            ProblemSources.register(components);
             healer = new PartitionHealer(store, transport, components.peerLinks, components.timeline, loops.next());
             addOptionalProtocols(handshakePool);
             stallHandler = new DiskStallHandler(store, components.alarms);

@@ -42,6 +42,7 @@ import io.leveret.node.control.definitions.DefinitionSync;
 import io.leveret.node.control.definitions.LocalDefinitions;
 import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.migration.MigrationDefinitionSync;
+import io.leveret.node.control.problems.ProblemCollector;
 import io.leveret.node.control.spi.ListenerControl;
 import io.leveret.node.control.spi.LocalLeaders;
 import io.leveret.node.control.timeline.MoveRecorder;
@@ -130,6 +131,7 @@ final class BrokerComponents {
     final UnroutableLog unroutable;
     final DiscardHistory discards = () -> new DiscardHistory.Snapshot(List.of(), Set.of());
 
+    final ProblemCollector problems;
     final ListenerControl listeners;
     final LocalDefinitions definitions;
     final SerialExecutor controlExecutor;
@@ -196,6 +198,7 @@ final class BrokerComponents {
         listeners = new ControlAdapters.NodeListeners(config, clients.listeners());
         controlExecutor = loops.next();
         definitions = connectDefinitions();
+        problems = new ProblemCollector(clusterView(newPeerClient()), clock);
     }
 
     private void shareHeap() {
@@ -287,11 +290,7 @@ final class BrokerComponents {
     /** Creates the cluster event history. It is stored with the metadata, so that leaving the cluster deletes both. */
     private Timeline newTimeline(FaultHandler faultHandler) {
         Path file = MetadataDirectory.resolve(deps.data()).resolve("timeline");
-        PeerControlClient peers = new PeerControlClient(
-                new ControlSignature(deps.config().secret()),
-                deps.clock(),
-                deps.randomness(),
-                deps.config().isTlsRequired());
+        PeerControlClient peers = newPeerClient();
         return new Timeline(
                 new Timeline.Dependencies(
                         file,
@@ -302,6 +301,14 @@ final class BrokerComponents {
                         deps.randomness(),
                         deps.replicas().context().totals::evictionCause),
                 faultHandler);
+    }
+
+    private PeerControlClient newPeerClient() {
+        return new PeerControlClient(
+                new ControlSignature(deps.config().secret()),
+                deps.clock(),
+                deps.randomness(),
+                deps.config().isTlsRequired());
     }
 
     private PublishServices newPublishServices(ClusterReplies replies) {

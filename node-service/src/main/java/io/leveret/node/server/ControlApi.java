@@ -19,6 +19,7 @@ import io.leveret.node.control.http.Routes;
 import io.leveret.node.control.http.Tickets;
 import io.leveret.node.control.migration.MigrationResource;
 import io.leveret.node.control.ports.PortCheck;
+import io.leveret.node.control.problems.ProblemResource;
 import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.resource.RouteAuditor;
 import io.leveret.node.control.resource.access.AuthenticationResource;
@@ -167,6 +168,7 @@ final class ControlApi {
         ports.addTo(routes);
         new FeatureResource(resources).addTo(routes);
         new SafetyResource(resources).addTo(routes);
+        new ProblemResource(running(broker -> broker.problems)).addTo(routes);
         new TimelineResource(running(broker -> broker.timeline)).addTo(routes);
         mirrorSync.addTo(routes);
         new HealthResource(resources, clock, certificates).addTo(routes);

@@ -140,6 +140,7 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
                 listener.apply(new ListenerSettings()).on(configuredPort, "test", name + "/1"),
                 opened,
                 faults);
+        ProblemSources.register(parts);
         queues = parts.queues;
         amqp = parts.clients;
         metadata.apply(BootstrapDefinitions.formCommand("test", new byte[16], List.of(new VhostName("/")), Guest.USER));

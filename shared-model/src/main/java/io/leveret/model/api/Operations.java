@@ -15,6 +15,7 @@ public final class Operations {
         add("Cluster", ClusterOperations.class);
         add("Nodes", NodeOperations.class, LocalOperations.class, PeerOperations.class, ProcessOperations.class);
         add("Health checks", HealthOperations.class);
+        add("Problems", ProblemOperations.class);
         add("Queues", QueueOperations.class, MessageOperations.class);
         add("Exchanges", ExchangeOperations.class);
         add("MQTT", MqttOperations.class);

@@ -30,6 +30,8 @@ public final class PeerOperations {
             post("node/queue-list/rows", QueueNames.class).readOnly().returns(Object.class);
     public static final Operation<Object> DIAGNOSES =
             post("node/queue-list/diagnoses").readOnly().returns(Object.class);
+    public static final Operation<Object> FINDINGS =
+            post("node/problem-list").readOnly().returns(Object.class);
     public static final Operation<Object> QUEUE_SAMPLES =
             post("node/queue-list/samples").readOnly().returns(Object.class);
     public static final Operation<Object> QUEUE_VALUES =

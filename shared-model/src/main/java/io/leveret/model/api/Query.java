@@ -85,6 +85,10 @@ public enum Query {
             text("filter", "An MQTT topic filter, such as sensors/+/state. Default: all topics."),
             text("after", "Continues after this position, which is the previous response's next."),
             integer("count", "The maximum number of messages, from 1 to 1000. Default: 100.")),
+    PROBLEMS(
+            text("kind", "Selects these comma-separated kinds. A cause is also listed for a selected symptom."),
+            text("severity", "The lowest severity to list.", "info", "warning", "critical"),
+            integer("limit", "The maximum number of objects to list for each problem, up to 1000. Default: 10.")),
     SCENARIO(
             text("lose", "The nodes that fail, separated by commas. Set either lose, stop or lose-zone."),
             text("stop", "The nodes that stop gracefully, separated by commas."),

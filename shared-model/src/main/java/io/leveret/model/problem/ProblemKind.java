@@ -1,0 +1,377 @@
+package io.leveret.model.problem;
+
+import static io.leveret.model.problem.ObjectType.BRIDGE;
+import static io.leveret.model.problem.ObjectType.CLUSTER;
+import static io.leveret.model.problem.ObjectType.EXCHANGE;
+import static io.leveret.model.problem.ObjectType.LINK;
+import static io.leveret.model.problem.ObjectType.NODE;
+import static io.leveret.model.problem.ObjectType.QUEUE;
+import static io.leveret.model.problem.ObjectType.VHOST;
+import static io.leveret.model.problem.ProblemSeverity.CRITICAL;
+import static io.leveret.model.problem.ProblemSeverity.INFO;
+import static io.leveret.model.problem.ProblemSeverity.WARNING;
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+
+import io.leveret.model.api.Tag;
+import io.leveret.model.view.DiagnosisKind;
+import java.time.Duration;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/** Declares every kind of problem. Among problems of equal severity, an earlier kind ranks higher. */
+@SuppressWarnings("ImmutableEnumChecker") // a definition does not change after construction
+public enum ProblemKind {
+    // The cluster and its nodes
+    NO_MAJORITY(define(CRITICAL, CLUSTER)
+            .title("The cluster has no majority and is paused")
+            .nextStep("Start the nodes that are down, or repair the network between them.")
+            .manual("operating/partitions.md")
+            .alert("LeveretNodePaused", ofSeconds(30))),
+    NODE_DOWN(define(WARNING, NODE)
+            .title("{name} is down", "{count} nodes are down")
+            .nextStep("Start the nodes, and stop no other until then.")
+            .manual("operating/recovery.md")
+            .alert("LeveretNodeDown", ofMinutes(5))),
+    DISK_HANGING(define(CRITICAL, NODE)
+            .title("The disk of {name} is not responding", "The disks of {count} nodes are not responding")
+            .nextStep("Check the storage and the kernel's log. The node resumes when the disk responds.")
+            .manual("operating/alarms.md")
+            .alert("LeveretDiskHanging", ZERO)),
+    NODE_PAUSED(define(CRITICAL, NODE)
+            .title("{name} has no majority and is paused", "{count} nodes have no majority and are paused")
+            .nextStep("Repair the network to the other nodes. The node then resumes by itself.")
+            .manual("operating/partitions.md")
+            .alert("LeveretNodePaused", ofSeconds(30))),
+    LINK_BROKEN(define(CRITICAL, LINK)
+            .title("{name} cannot reach each other", "{count} pairs of nodes cannot reach each other")
+            .nextStep("Repair the network between the nodes.")
+            .manual("operating/partitions.md")
+            .alert("LeveretLinkBroken", ofMinutes(1))),
+    MEMORY_ALARM(define(CRITICAL, NODE)
+            .title("Memory alarm on {name}: publishers are blocked", "Memory alarm on {count} nodes: publishers are blocked")
+            .nextStep("Consume or purge long queues, close leaked connections, or give the node more memory.")
+            .manual("operating/alarms.md")
+            .alert("LeveretMemoryAlarm", ofMinutes(1))),
+    DISK_ALARM(define(CRITICAL, NODE)
+            .title("Disk alarm on {name}: publishers are blocked", "Disk alarm on {count} nodes: publishers are blocked")
+            .nextStep("Enlarge the volume, or consume or purge long queues. Delete no file in the data directory.")
+            .manual("operating/alarms.md")
+            .alert("LeveretDiskAlarm", ZERO)),
+    AUTH_BACKEND_DOWN(define(CRITICAL, NODE)
+            .title("{name} cannot use an authentication backend", "{count} nodes cannot use an authentication backend")
+            .nextStep("Start the backend's server, or repair the network to it.")
+            .manual("operating/monitoring.md")
+            .alert("LeveretAuthBackendDown", ofMinutes(2))),
+    CERTIFICATE_EXPIRING(define(CRITICAL, NODE)
+            .title("A certificate of {name} needs renewal", "Certificates of {count} nodes need renewal")
+            .nextStep("Replace the certificate's files. The node reloads them.")
+            .manual("operating/monitoring.md")
+            .orLower()
+            .alert("LeveretCertificateExpiring", ZERO)),
+    CLOCK_SKEW(define(WARNING, CLUSTER)
+            .title("The clocks of the nodes differ")
+            .nextStep("Synchronise the clocks, for example with NTP.")
+            .manual("operating/clustering.md")
+            .alert("LeveretClockSkew", ofMinutes(5))),
+
+    // The safety of queues
+    QUEUE_DOWN(define(CRITICAL, QUEUE)
+            .title("Queue {name} is down", "{count} queues are down")
+            .nextStep("Start the nodes that led them.")
+            .manual("operating/recovery.md")
+            .alert("LeveretQueuesLeaderless", ofMinutes(1))),
+    QUEUE_BLOCKED(define(CRITICAL, QUEUE)
+            .title("Queue {name} refuses publishes", "{count} queues refuse publishes")
+            .nextStep("Synchronise or add mirrors, or lower ha-min-in-sync.")
+            .manual("operating/recovery.md")
+            .alert("LeveretQueuesBlocked", ofMinutes(1))),
+    QUEUE_INCOMPLETE(define(CRITICAL, QUEUE)
+            .title("Queue {name} may lack older messages", "{count} queues may lack older messages")
+            .nextStep("Start the nodes that have the messages, and keep their disks.")
+            .manual("operating/recovery.md")
+            .alert("LeveretQueuesIncomplete", ofMinutes(1))),
+    REPLICA_FAULTY(define(CRITICAL, QUEUE)
+            .title("Queue {name} has a faulty replica", "{count} queues have a faulty replica")
+            .nextStep("Check the disk of the replica's node, and read the cause in its log.")
+            .manual("operating/alarms.md")
+            .alert("LeveretReplicasFaulty", ofMinutes(2))),
+    QUEUE_AT_RISK(define(WARNING, QUEUE)
+            .title("Queue {name} would not survive another failure", "{count} queues would not survive another failure")
+            .nextStep("Stop no node until each queue has a mirror in sync that can take over.")
+            .manual("operating/recovery.md")
+            .alert("LeveretQueuesUnprotected", ofMinutes(5))),
+    MIRRORS_NOT_SYNCHRONISED(define(WARNING, QUEUE)
+            .title("Queue {name} has a mirror that is not synchronised", "{count} queues have mirrors that are not synchronised")
+            .nextStep("Synchronise them, or set ha-sync-mode to automatic.")
+            .manual("operating/recovery.md")
+            .alert("LeveretMirrorsOutOfSync", ofMinutes(30))),
+    MESSAGES_SET_ASIDE(define(WARNING, NODE)
+            .title("{name} has set messages aside", "{count} nodes have set messages aside")
+            .nextStep("Restore or discard them.")
+            .manual("operating/recovery.md")
+            .alert("LeveretMessagesSetAside", ofMinutes(5))),
+
+    // The flow of messages
+    MESSAGES_LOST(define(CRITICAL, QUEUE)
+            .title("Queue {name} has lost messages", "{count} queues have lost messages")
+            .nextStep("Publish the messages again, and then acknowledge the loss.")
+            .manual("reference/diagnoses.md")
+            .alert("LeveretMessagesLost", ZERO)),
+    LARGE_DISCARD(define(CRITICAL, QUEUE)
+            .title("{name} has discarded many messages", "{count} queues or exchanges have discarded many messages")
+            .nextStep("Change the responsible setting, or set a dead-letter exchange. Then acknowledge the discards.")
+            .manual("reference/diagnoses.md")
+            .silencedAs(DiagnosisKind.DISCARDING)
+            .alert("LeveretLargeDiscard", ZERO)),
+    DEAD_LETTERS_BLOCKED(define(CRITICAL, QUEUE)
+            .title("The dead letters of queue {name} are blocked", "The dead letters of {count} queues are blocked")
+            .nextStep("Create the dead-letter target, or make room in it.")
+            .manual("reference/diagnoses.md")
+            .orLower()
+            .silencedAs(DiagnosisKind.DEAD_LETTERS_BLOCKED)
+            .alert("LeveretDeadLettersBlocked", ofMinutes(5))),
+    NO_CONSUMER(define(CRITICAL, QUEUE)
+            .title("Queue {name} has no consumer", "{count} queues have no consumer")
+            .nextStep("Start the consumers.")
+            .manual("reference/diagnoses.md")
+            .orLower()
+            .silencedAs(DiagnosisKind.NO_CONSUMER)
+            .alert("LeveretNoConsumer", ofMinutes(5))),
+    STUCK_CONSUMER(define(CRITICAL, QUEUE)
+            .title("Queue {name} has a stuck consumer", "{count} queues have a stuck consumer")
+            .nextStep("Restart the client, or close its connection.")
+            .manual("reference/diagnoses.md")
+            .orLower()
+            .silencedAs(DiagnosisKind.STUCK_CONSUMER)
+            .alert("LeveretStuckConsumer", ofMinutes(5))),
+    REDELIVERY_LOOP(define(CRITICAL, QUEUE)
+            .title("Queue {name} keeps redelivering a message", "{count} queues keep redelivering a message")
+            .nextStep("Set delivery-limit and a dead-letter exchange, or fix the consumer.")
+            .manual("reference/diagnoses.md")
+            .orLower()
+            .silencedAs(DiagnosisKind.REDELIVERY_LOOP)
+            .alert("LeveretRedeliveryLoop", ofMinutes(5))),
+    GROWING(define(CRITICAL, QUEUE)
+            .title("Queue {name} keeps growing", "{count} queues keep growing")
+            .nextStep("Add consumers, or slow the publishers down.")
+            .manual("reference/diagnoses.md")
+            .orLower()
+            .silencedAs(DiagnosisKind.GROWING)
+            .alert("LeveretQueuesGrowing", ofMinutes(15))),
+    QUEUE_PAUSED(define(WARNING, QUEUE)
+            .title("Queue {name} is paused", "{count} queues are paused")
+            .nextStep("Resume them before they fill the disk.")
+            .manual("reference/diagnoses.md")
+            .silencedAs(DiagnosisKind.PAUSED)
+            .alert("LeveretQueuesPaused", ofMinutes(60))),
+    DISCARDING(define(WARNING, QUEUE)
+            .title("Queue {name} keeps discarding messages", "{count} queues keep discarding messages")
+            .nextStep("Change the responsible setting, or set a dead-letter exchange.")
+            .manual("reference/diagnoses.md")
+            .silencedAs(DiagnosisKind.DISCARDING)
+            .alert("LeveretMessagesDiscarded", ofMinutes(15))),
+    UNROUTABLE(define(WARNING, EXCHANGE)
+            .title("Exchange {name} keeps dropping unroutable messages", "{count} exchanges keep dropping unroutable messages")
+            .nextStep("Add the missing binding, or an alternate exchange.")
+            .manual("reference/diagnoses.md")
+            .silencedAs(DiagnosisKind.UNROUTABLE)
+            .alert("LeveretUnroutableDropped", ofMinutes(15))),
+
+    // Bridges and passive clusters
+    PASSIVE_LINK_DOWN(define(CRITICAL, VHOST)
+            .title("The passive vhost {name} does not replicate", "{count} passive vhosts do not replicate")
+            .nextStep("Repair the connection to the active cluster. If that cluster is lost, promote this one.")
+            .manual("operating/active-passive.md")
+            .visibleTo(Tag.MONITORING)
+            .alert("LeveretReplicationLinkDown", ofMinutes(2))),
+    PASSIVE_LAG(define(WARNING, VHOST)
+            .title("The passive vhost {name} lags", "{count} passive vhosts lag")
+            .nextStep("Check the network to the active cluster, and this cluster's disks.")
+            .manual("operating/active-passive.md")
+            .visibleTo(Tag.MONITORING)
+            .alert("LeveretReplicationLag", ofMinutes(5))),
+    BRIDGE_DOWN(define(WARNING, BRIDGE)
+            .title("{name} is down", "{count} shovels or federation links are down")
+            .nextStep("Correct the definition, or start the other broker. Messages wait at the source.")
+            .manual("operating/monitoring.md")
+            .visibleTo(Tag.MONITORING)
+            .alert("LeveretBridgeDown", ofMinutes(5))),
+    BRIDGE_BLOCKED(define(WARNING, BRIDGE)
+            .title("{name} cannot deliver", "{count} shovels or federation links cannot deliver")
+            .nextStep("Make room at the destination, or end its alarm.")
+            .manual("operating/monitoring.md")
+            .visibleTo(Tag.MONITORING)
+            .alert("LeveretBridgeBlocked", ofMinutes(10))),
+
+    // Notes
+    NODE_DRAINED(define(INFO, NODE)
+            .title("{name} is in maintenance mode", "{count} nodes are in maintenance mode")
+            .nextStep("Revive each node when its maintenance is done.")
+            .manual("operating/clustering.md")),
+    MIRRORS_SYNCING(define(INFO, QUEUE)
+            .title("Queue {name} is synchronising a mirror", "{count} queues are synchronising mirrors")
+            .nextStep("Stop no node until the mirrors are in sync.")
+            .manual("operating/recovery.md")),
+    RECENT_DISCARDS(define(INFO, QUEUE)
+            .title("{name} has recently discarded messages", "{count} queues or exchanges have recently discarded messages")
+            .nextStep("Check that this was intended.")
+            .manual("reference/diagnoses.md")
+            .silencedAs(DiagnosisKind.DISCARDING)),
+    MESSAGES_REMOVED(define(INFO, QUEUE)
+            .title("Queue {name} was purged or deleted with messages", "{count} queues were purged or deleted with messages")
+            .nextStep("Check that this was intended.")
+            .manual("operating/timeline.md")),
+    QUEUE_NOT_MIRRORED(define(INFO, QUEUE)
+            .title("Queue {name} has no mirror", "{count} queues have no mirror")
+            .nextStep("Mirror them with a policy that has ha-mode. If a queue has a policy, add it there.")
+            .manual("operating/clustering.md")),
+    NO_SPARE_NODE(define(INFO, CLUSTER)
+            .title("The loss of one node would pause the cluster")
+            .nextStep("Add a third node or a witness.")
+            .manual("operating/clustering.md")),
+    LEADERS_UNBALANCED(define(INFO, CLUSTER)
+            .title("The leaders of the queues are unevenly spread")
+            .nextStep("Rebalance them.")
+            .manual("operating/clustering.md")
+            .visibleTo(Tag.ADMINISTRATOR));
+
+    /** The shipped Prometheus rule of a kind, which fires once the problem has lasted for {@code delay}. */
+    public record Alert(String name, Duration delay) {}
+
+    private final String word = name().toLowerCase(Locale.ROOT);
+    private final Definition definition;
+
+    ProblemKind(Definition definition) {
+        this.definition = definition;
+    }
+
+    /** Returns the kind with this name, or null if this release does not know it. */
+    public static @Nullable ProblemKind of(String word) {
+        for (ProblemKind kind : values()) {
+            if (kind.word.equals(word)) {
+                return kind;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the name used in JSON, URLs and metrics. */
+    public String word() {
+        return word;
+    }
+
+    /** Returns the kind's own severity. A problem is worse than this only if one of its symptoms is. */
+    public ProblemSeverity severity() {
+        return definition.severity;
+    }
+
+    /** Whether a source may report a lower severity. */
+    public boolean mayBeLower() {
+        return definition.mayBeLower;
+    }
+
+    /** Returns the usual type of the affected objects. */
+    public ObjectType scope() {
+        return definition.scope;
+    }
+
+    /** Returns the title for {@code count} objects, of which the worst is called {@code name}. */
+    public String title(long count, String name) {
+        return count == 1
+                ? definition.titleOfOne.replace("{name}", name)
+                : definition.titleOfMany.replace("{count}", String.format(Locale.ROOT, "%,d", count));
+    }
+
+    /** Returns the next step that holds for any object. A source may know a more specific one. */
+    public String nextStep() {
+        return definition.nextStep;
+    }
+
+    /** Returns the page of the manual that explains the remedy, relative to docs/ and with an optional anchor. */
+    public String manual() {
+        return definition.manual;
+    }
+
+    /** Returns the tag that a user needs to see this kind. */
+    public Tag tag() {
+        return definition.tag;
+    }
+
+    /** Returns the kind of silence that hides this problem, or null if it cannot be silenced. */
+    public @Nullable DiagnosisKind silence() {
+        return definition.silence;
+    }
+
+    /** Returns null for a note. Several kinds may share an alert. */
+    public @Nullable Alert alert() {
+        return definition.alert;
+    }
+
+    private static Definition define(ProblemSeverity severity, ObjectType scope) {
+        return new Definition(severity, scope);
+    }
+
+    private static final class Definition {
+        final ProblemSeverity severity;
+        final ObjectType scope;
+        boolean mayBeLower;
+        String titleOfOne = "";
+        String titleOfMany = "";
+        String nextStep = "";
+        String manual = "";
+        Tag tag = Tag.MANAGEMENT;
+
+        @Nullable
+        DiagnosisKind silence;
+
+        @Nullable
+        Alert alert;
+
+        Definition(ProblemSeverity severity, ObjectType scope) {
+            this.severity = severity;
+            this.scope = scope;
+        }
+
+        Definition title(String title) {
+            return title(title, title);
+        }
+
+        Definition title(String ofOne, String ofMany) {
+            titleOfOne = ofOne;
+            titleOfMany = ofMany;
+            return this;
+        }
+
+        Definition nextStep(String text) {
+            nextStep = text;
+            return this;
+        }
+
+        Definition manual(String page) {
+            manual = page;
+            return this;
+        }
+
+        Definition orLower() {
+            mayBeLower = true;
+            return this;
+        }
+
+        Definition visibleTo(Tag required) {
+            tag = required;
+            return this;
+        }
+
+        Definition silencedAs(DiagnosisKind kind) {
+            silence = kind;
+            return this;
+        }
+
+        Definition alert(String name, Duration delay) {
+            alert = new Alert(name, delay);
+            return this;
+        }
+    }
+}
