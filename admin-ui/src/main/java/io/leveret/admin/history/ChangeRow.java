@@ -81,7 +81,7 @@ public record ChangeRow(TimelineEntry entry, @Nullable Repeats folded) {
             filters.putAll(Map.of(
                     "vhost", entry.action().vhost(), "name", entry.action().name()));
         }
-        return "/history?" + PageQuery.toQueryString(filters);
+        return "/timeline?" + PageQuery.toQueryString(filters);
     }
 
     public String who() {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The filter form of the History page, and the links that keep its values. */
+/** The filter form of the Timeline page, and the links that keep its values. */
 public record HistoryFilters(PageQuery query) {
     /** The fields that the form shows only on request. */
     private static final List<String> COLLAPSED_FIELDS =
@@ -58,6 +58,6 @@ public record HistoryFilters(PageQuery query) {
         Map<String, String> parameters = query.without("cursor");
         parameters.put(name, value);
         String queryString = PageQuery.toQueryString(parameters);
-        return queryString.isEmpty() ? "/history" : "/history?" + queryString;
+        return queryString.isEmpty() ? "/timeline" : "/timeline?" + queryString;
     }
 }

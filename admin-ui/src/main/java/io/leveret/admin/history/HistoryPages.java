@@ -21,7 +21,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
-/** The History page, which lists changes and cluster events. */
+/** The Timeline page, which lists changes and cluster events. {@code /history} is its path before release 1.4.0. */
 @Page
 class HistoryPages {
     private final History history;
@@ -32,7 +32,7 @@ class HistoryPages {
         this.commands = commands;
     }
 
-    @GetMapping("/history")
+    @GetMapping({"/timeline", "/history"})
     String list(@ModelAttribute("frame") PageFrame frame, Model model) {
         HistoryFilters filters = new HistoryFilters(frame.query());
         model.addAttribute("filters", filters);
@@ -58,13 +58,13 @@ class HistoryPages {
     }
 
     /** Reverts a policy change without confirmation, for scripts. The UI submits a {@link PolicyVersion} instead. */
-    @PostMapping("/history/{id}/undo")
+    @PostMapping({"/timeline/{id}/undo", "/history/{id}/undo"})
     String undo(@PathVariable String id, @ModelAttribute("frame") PageFrame frame, RedirectAttributes flash) {
         ChangeRow row = history.findById(id).orElse(null);
         if (row == null || !row.mayRollBack()) {
             flash.addFlashAttribute(
-                    "refused", "Change " + id + " is not a completed change of a policy in this history.");
-            return "redirect:/history";
+                    "refused", "Change " + id + " is not a completed change of a policy in the timeline.");
+            return "redirect:/timeline";
         }
         Action change = row.entry().action();
         if (change.kind().equals("policy")) {

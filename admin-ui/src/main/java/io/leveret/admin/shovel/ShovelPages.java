@@ -73,7 +73,7 @@ class ShovelPages {
                 case "delete" -> {
                     Confirmation.of(
                                     "Delete shovel " + Formats.qualified(name, vhost) + "?",
-                                    "History does not keep the passwords of its URIs. To stop it for a while, pause it.",
+                                    "The timeline does not keep the passwords of its URIs. To stop it for a while, pause it.",
                                     "Delete shovel",
                                     "/shovels")
                             .withEffects(EffectList.ofDeletion(

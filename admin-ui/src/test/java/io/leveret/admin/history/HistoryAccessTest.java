@@ -65,7 +65,7 @@ class HistoryAccessTest extends AdminTest {
                     return FakeNode.empty(204);
                 });
         put("DELETE", "/api/policies/%2F/ttl", "");
-        String undo = "/history/"
+        String undo = "/timeline/"
                 + changes.findByEntryId(recorded.newest(1).get(0).entry().id())
                         .orElseThrow()
                         .id() + "/undo";
@@ -80,7 +80,7 @@ class HistoryAccessTest extends AdminTest {
     }
 
     private String history(String user) throws Exception {
-        return PageClient.loggedIn(port, user).get("/history").body();
+        return PageClient.loggedIn(port, user).get("/timeline").body();
     }
 
     private void put(String method, String path, String body) throws Exception {

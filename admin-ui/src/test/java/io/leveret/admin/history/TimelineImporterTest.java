@@ -180,14 +180,14 @@ class TimelineImporterTest extends AdminTest {
         insert(1_200, "traffic", "publish to", "/");
         insert(300, "traffic", "publish to", "foreign");
         PageClient browser = PageClient.loggedIn(port, "guest");
-        assertThat(browser.get("/history?text=foreign").body()).contains("300 requests");
+        assertThat(browser.get("/timeline?text=foreign").body()).contains("300 requests");
         sql.update("update change_made set outcome = 'CORRUPT' where topic = 'traffic'");
 
-        assertThat(browser.get("/history?last=1").body()).contains("1,500 requests");
-        assertThat(browser.get("/history?cursor=2_2").body())
+        assertThat(browser.get("/timeline?last=1").body()).contains("1,500 requests");
+        assertThat(browser.get("/timeline?cursor=2_2").body())
                 .contains("policy old")
                 .doesNotContain("Show traffic");
-        assertThat(browser.get("/history?vhost=foreign").body()).contains("300 requests");
+        assertThat(browser.get("/timeline?vhost=foreign").body()).contains("300 requests");
         assertThat(page("mgt")).contains("1,200 requests");
     }
 
@@ -213,7 +213,7 @@ class TimelineImporterTest extends AdminTest {
                 .contains("delete policy old", "1,500 requests")
                 .doesNotContain("publish to");
         assertThat(page("mgt")).contains("delete policy old", "1,200 requests");
-        assertThat(PageClient.loggedIn(port, "mgt").get("/history?topic=all").body())
+        assertThat(PageClient.loggedIn(port, "mgt").get("/timeline?topic=all").body())
                 .contains("delete policy old", "1,200 times between");
         assertThat(history.newest(1)).extracting(ChangeRow::what).containsExactly("delete policy old in /");
     }
@@ -238,13 +238,13 @@ class TimelineImporterTest extends AdminTest {
         table.importEntries(List.of(policy("1", 1, "api", DONE), event("down", List.of())));
         PageClient browser = PageClient.loggedIn(port, "guest");
 
-        assertThat(browser.get("/history?last=1").body())
-                .contains("went down", ">error<", "href=\"/history?last=1&amp;cursor=1_down\"")
+        assertThat(browser.get("/timeline?last=1").body())
+                .contains("went down", ">error<", "href=\"/timeline?last=1&amp;cursor=1_down\"")
                 .doesNotContain("policy old");
-        assertThat(browser.get("/history?last=1&cursor=1_down").body())
+        assertThat(browser.get("/timeline?last=1&cursor=1_down").body())
                 .contains("policy old", ">Newest<")
                 .doesNotContain("went down", ">Older<");
-        assertThat(browser.get("/history?since=soon").body()).contains("must be an age", "value=\"soon\"");
+        assertThat(browser.get("/timeline?since=soon").body()).contains("must be an age", "value=\"soon\"");
     }
 
     @Test
@@ -289,7 +289,7 @@ class TimelineImporterTest extends AdminTest {
     }
 
     private String page(String user) throws Exception {
-        return PageClient.loggedIn(port, user).get("/history").body();
+        return PageClient.loggedIn(port, user).get("/timeline").body();
     }
 
     private static TimelineEntry policy(String id, long time, String via, Result result) {

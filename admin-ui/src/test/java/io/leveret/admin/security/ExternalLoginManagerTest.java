@@ -68,7 +68,7 @@ class ExternalLoginManagerTest extends WithoutBrowserTest {
         user.post("/vhosts", "name=by-ticket");
 
         assertThat(NODE.changes()).isNotEmpty().allMatch(each -> each.user().equals(FakeLogins.ticket("guest")));
-        assertThat(user.get("/history").body()).contains("by-ticket").doesNotContain("ticket-x");
+        assertThat(user.get("/timeline").body()).contains("by-ticket").doesNotContain("ticket-x");
     }
 
     @Test

@@ -174,7 +174,7 @@ class TimelineListingTest {
                 .withMessageStartingWith("'" + query.substring(0, query.indexOf('=')) + "' must");
     }
 
-    /** Lists with the defaults of the History page. */
+    /** Lists with the defaults of the Timeline page. */
     private TimelineListing list(String query) {
         return listPlain("fold=true&topic=" + (query.contains("name=") ? "all&" : "audit&") + query);
     }

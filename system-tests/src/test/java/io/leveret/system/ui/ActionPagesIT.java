@@ -83,7 +83,7 @@ class ActionPagesIT {
                 assertThat(channel.messageCount(each)).as(each).isEqualTo(3);
             }
             assertThat(channel.messageCount("chore.dead")).isOne();
-            operator.opens("/history");
+            operator.opens("/timeline");
             operator.reads("main", "requeue dead letters of queue chore.dead");
         }
     }

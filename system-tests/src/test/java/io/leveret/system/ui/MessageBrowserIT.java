@@ -74,8 +74,8 @@ class MessageBrowserIT {
         operator.reads("#progress", "done", "1 message moved");
         photograph("message-sent-back");
         await().untilAsserted(() -> {
-            operator.opens("/history");
-            assertThat(operator.reads("main", "History")).contains("1 message was sent back.");
+            operator.opens("/timeline");
+            assertThat(operator.reads("main", "Timeline")).contains("1 message was sent back.");
         });
         assertThat(channel.basicGet("orders.paid", true).getBody()).isEqualTo(order(317));
         await().until(() -> channel.messageCount("orders.dead") == 499);

@@ -86,7 +86,7 @@ class PolicyPageIT {
         operator.clicks("Undo");
         operator.reads("[aria-label=Done]", "is as it was before");
         awaitMirrors(cluster, 2);
-        operator.opens("/history");
+        operator.opens("/timeline");
         operator.reads("main", "delete policy ha-all", "save policy ha-all");
     }
 

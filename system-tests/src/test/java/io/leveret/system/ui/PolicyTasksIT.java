@@ -152,7 +152,7 @@ class PolicyTasksIT {
         operator.reads(".banner.ok" + NOTICE, "It has priority 1");
         assertDeduplicates();
 
-        operator.opens("/history?kind=policy&vhost=%2F&name=task");
+        operator.opens("/timeline?kind=policy&vhost=%2F&name=task");
         operator.clicks("Undo: restore the previous version");
         operator.reads("main", "Restore policy task?", "none of the");
         takePictures(Task.DEDUPLICATE, "undo");

@@ -51,14 +51,14 @@ class TimelineIT {
                 String form = "do=save&in=%2F&apply-to=all&priority=0&key1=ha-mode&value1=all&type1=String&name=" + name
                         + "&pattern=" + name;
                 assertThat(browser.post("/policies", form)).contains(name + " is saved");
-                assertThat(browser.get("/history")).containsOnlyOnce("save policy " + name);
+                assertThat(browser.get("/timeline")).containsOnlyOnce("save policy " + name);
             }
             assertThat(entries()).filteredOn(each -> isVia(each, "page")).hasSize(9);
 
             String deleted = browser.post("/policies", "in=%2F&delete=balanced0&confirmed=yes");
             assertThat(deleted).contains("balanced0 is deleted", ">Undo<");
             String id = ofPolicy("balanced0").path("id").asString();
-            assertThat(browser.post("/history/" + id + "/undo", "")).contains("is as it was before");
+            assertThat(browser.post("/timeline/" + id + "/undo", "")).contains("is as it was before");
             assertThat(cluster.get("/api/policies/%2F/balanced0").toString()).contains("ha-mode");
 
             String added = ofPolicy("balanced1").path("id").asString();
@@ -159,9 +159,9 @@ class TimelineIT {
         publish("webhooks", 250);
 
         Alternating browser = new Alternating(List.of(cluster.adminUrl()));
-        assertThat(browser.get("/history"))
+        assertThat(browser.get("/timeline"))
                 .contains("purge queue wages", "3 messages were dropped", "policy wages-cap", "Show traffic");
-        assertThat(browser.get("/history?name=webhooks")).contains("250 times between");
+        assertThat(browser.get("/timeline?name=webhooks")).contains("250 times between");
         assertThat(cluster.get("/api/timeline?user=guest&last=2").findValuesAsString("verb"))
                 .containsExactly("publish to", "publish to", "purge", "save");
         assertThat(cluster.get("/api/timeline?kind=queue").findValuesAsString("verb"))

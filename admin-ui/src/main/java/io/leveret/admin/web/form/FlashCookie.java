@@ -40,7 +40,7 @@ final class FlashCookie implements FlashMapManager {
 
     private static final String RESULT_UNAVAILABLE =
             "Another admin has processed the form, and the result is too large to show here."
-                    + " History has the outcome. To see such results, use sticky sessions on the load balancer.";
+                    + " The timeline has the outcome. To see such results, use sticky sessions on the load balancer.";
 
     private final DecodingFlashMapManager sessionManager = new DecodingFlashMapManager();
     private final CookieCipher cipher;

@@ -80,7 +80,7 @@ class PageErrorHandler {
                 504,
                 "It is not known whether the change was made",
                 e.getMessage()
-                        + ". Check the object before you try again. The history lists this change with an unknown outcome.");
+                        + ". Check the object before you try again. The timeline lists this change with an unknown outcome.");
     }
 
     @ExceptionHandler

@@ -61,6 +61,6 @@ public final class Paths {
 
     /** Returns the URL of an object's history. */
     public static String history(String kind, String vhost, String name) {
-        return "/history?kind=" + encode(kind) + "&vhost=" + encode(vhost) + "&name=" + encode(name);
+        return "/timeline?kind=" + encode(kind) + "&vhost=" + encode(vhost) + "&name=" + encode(name);
     }
 }

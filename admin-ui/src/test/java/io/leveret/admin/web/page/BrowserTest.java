@@ -258,8 +258,8 @@ class BrowserTest extends BrowserFixture {
         assertThat(NODE.changes())
                 .extracting(change -> change.method() + " " + change.target())
                 .containsExactly("PUT /vhost-limits/v1/max-queues", "DELETE /vhost-limits/%2F/max-queues");
-        browser.get(url("/history"));
-        await().until(ExpectedConditions.titleIs("History · Leveret"));
+        browser.get(url("/timeline"));
+        await().until(ExpectedConditions.titleIs("Timeline · Leveret"));
         assertThat(browser.findElement(By.tagName("main")).getText())
                 .contains("clear max-queues of")
                 .contains("set max-queues of");

@@ -25,7 +25,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Tests that the pages put problems first, name clients, and leave out what is normal or empty. */
 class CalmPagesTest extends AdminTest {
     private static final List<String> PAGES = List.of(
-            "/", "/connections", "/channels", "/exchanges", "/queues", "/queues/%2F/plain", "/history", "/policies");
+            "/", "/connections", "/channels", "/exchanges", "/queues", "/queues/%2F/plain", "/timeline", "/policies");
     private static final List<ReplicaView> MIRRORED = List.of(Samples.leader(Samples.N1), Samples.inSync(Samples.N2));
 
     private String page(String path) throws Exception {
@@ -216,8 +216,8 @@ class CalmPagesTest extends AdminTest {
 
         assertThat(page("/exchanges"))
                 .containsPattern("pill warn\"[^>]*>3 of 3 nodes · rabbit2 drained<")
-                .containsSubsequence("class=\"tabs\"", ">Cluster</a>", ">History</a>", ">Admin</a>", "</nav>");
-        assertThat(page("mgt", "/exchanges")).contains(">History</a>").doesNotContain(">Cluster</a>");
+                .containsSubsequence("class=\"tabs\"", ">Cluster</a>", ">Timeline</a>", ">Admin</a>", "</nav>");
+        assertThat(page("mgt", "/exchanges")).contains(">Timeline</a>").doesNotContain(">Cluster</a>");
     }
 
     @Test

@@ -95,7 +95,7 @@ class QuestionsTest extends WithoutBrowserTest {
         assertThat(page(click("/policies?in=/&delete=ttl&confirmed=yes"))).contains("is deleted.", ">Undo<");
         assertThat(get("/policies?in=/&edit=ttl").body())
                 .contains("There is no policy “ttl” in the virtual host /", "UTC by guest.");
-        String history = get("/history?kind=policy&vhost=%2F&name=ttl")
+        String history = get("/timeline?kind=policy&vhost=%2F&name=ttl")
                 .body()
                 .replaceFirst("(?s)<form method=\"get\" role=\"search\">.*?</form>", "");
         String question = press("/policies", history, "restore", "ttl").body();
