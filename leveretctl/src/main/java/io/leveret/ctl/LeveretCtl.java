@@ -16,6 +16,7 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.Verb;
 import io.leveret.ctl.verb.Verbs;
+import io.leveret.ctl.verb.health.ProblemVerbs;
 import io.leveret.model.control.PlainNodeException;
 import io.leveret.model.settings.NodeHost;
 import io.leveret.model.settings.RabbitMqSettings;
@@ -76,16 +77,27 @@ public final class LeveretCtl {
                     .forEach(out::println);
             return 0;
         }
+        if (args.length == 1 && args[0].matches("--(help|version)")) {
+            return run(new String[] {args[0].substring("--".length())});
+        }
+        Arrays.stream(args).forEach(namesToEscape::add);
+        String name;
+        try {
+            name = CommandLineParser.findVerbName(args);
+        } catch (UsageException e) {
+            printError(String.valueOf(e.getMessage()));
+            return List.of(args).contains(ProblemVerbs.NAME) ? ProblemVerbs.toPluginStatus(e.status()) : e.status();
+        }
+        int status = run(name, args);
+        return name.equals(ProblemVerbs.NAME) ? ProblemVerbs.toPluginStatus(status) : status;
+    }
+
+    private int run(String name, String[] args) {
         Optional<String> encodingError = ArgumentEncoding.validate(args);
         if (encodingError.isPresent()) {
             err.println("Error: " + encodingError.get());
             return CtlException.USAGE;
         }
-        if (args.length == 1 && args[0].matches("--(help|version)")) {
-            return run(new String[] {args[0].substring("--".length())});
-        }
-        Arrays.stream(args).forEach(namesToEscape::add);
-        String name = CommandLineParser.findVerbName(args);
         Verb verb = Verbs.find(name);
         if (verb == null) {
             return reportUnknownCommand(name);
@@ -115,7 +127,9 @@ public final class LeveretCtl {
             err.println("\nUsage\n\n" + verb.usageLine(program));
             return e.status();
         } catch (CtlException e) {
-            printError(String.valueOf(e.getMessage()));
+            if (!"".equals(e.getMessage())) {
+                printError(String.valueOf(e.getMessage()));
+            }
             return e.status();
         } catch (NodeUnreachableException e) {
             printError(String.valueOf(e.getMessage()));

@@ -27,6 +27,11 @@ public final class CtlException extends RuntimeException {
         return new CtlException(status, "Error:\n" + message);
     }
 
+    /** Creates an exception that only sets the exit status, for a command that has printed its result. */
+    public static CtlException silent(int status) {
+        return new CtlException(status, "");
+    }
+
     public static CtlException noVhost(String vhost) {
         return new CtlException(DATA_ERROR, "Virtual host '" + vhost + "' does not exist");
     }

@@ -26,6 +26,7 @@ import io.leveret.ctl.verb.definition.VhostVerbs;
 import io.leveret.ctl.verb.health.AlarmVerbs;
 import io.leveret.ctl.verb.health.HealthVerbs;
 import io.leveret.ctl.verb.health.ListenerVerbs;
+import io.leveret.ctl.verb.health.ProblemVerbs;
 import io.leveret.ctl.verb.health.SafetyVerbs;
 import io.leveret.ctl.verb.health.ThresholdVerbs;
 import io.leveret.ctl.verb.listing.ConnectionVerbs;
@@ -87,6 +88,7 @@ public final class Verbs {
                     PluginVerbs.all(),
                     PolicySearchVerbs.all(),
                     PolicyVerbs.all(),
+                    ProblemVerbs.all(),
                     ProcessVerbs.all(),
                     QueueVerbs.all(),
                     QuorumMemberVerbs.all(),
