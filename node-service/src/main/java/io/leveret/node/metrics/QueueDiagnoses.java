@@ -11,6 +11,7 @@ import io.leveret.node.broker.deadletter.DeadLetterQueues;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Expectations;
 import io.leveret.node.broker.definitions.QueuePause;
+import io.leveret.node.broker.diagnosis.BacklogDiagnosis;
 import io.leveret.node.broker.diagnosis.FlowDiagnoser;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.diagnosis.QueueContext;
@@ -19,9 +20,11 @@ import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.runtime.NodeClock;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +44,8 @@ public final class QueueDiagnoses {
     private record CacheEntry(long timestampNanos, Findings findings) {}
 
     /** The diagnosed queues and the recent discards of queues, in any order. */
-    public record Findings(List<DiagnosedQueue> queues, List<DiscardSummary> discards) {}
+    public record Findings(
+            List<DiagnosedQueue> queues, Map<QueueName, BacklogDiagnosis> backlogs, List<DiscardSummary> discards) {}
 
     /** Diagnoses one queue without blocking. */
     @FunctionalInterface
@@ -58,10 +62,15 @@ public final class QueueDiagnoses {
 
     /** Returns a diagnoser for these queues. Must not be called on an event loop. */
     public Diagnoser diagnoserFor(Collection<QueueName> queues) {
+        Function<QueueName, QueueContext> contexts = contextsFor(queues);
+        return (queue, flow) -> FlowDiagnoser.diagnose(flow, contexts.apply(queue));
+    }
+
+    private Function<QueueName, QueueContext> contextsFor(Collection<QueueName> queues) {
         Predicate<QueueName> isDeadLetterQueue = deadLetterQueues.among(queues);
         DefinitionsImage image = definitions.get();
         long now = clock.currentTimeMillis();
-        return (queue, flow) -> FlowDiagnoser.diagnose(flow, context(image, queue, isDeadLetterQueue.test(queue), now));
+        return queue -> context(image, queue, isDeadLetterQueue.test(queue), now);
     }
 
     private static QueueContext context(DefinitionsImage image, QueueName queue, boolean isDeadLetterQueue, long now) {
@@ -83,16 +92,22 @@ public final class QueueDiagnoses {
             return entry.findings();
         }
         Map<QueueName, FlowSnapshot> byQueue = flows.get();
-        Diagnoser diagnoser = diagnoserFor(byQueue.keySet());
+        Function<QueueName, QueueContext> contexts = contextsFor(byQueue.keySet());
+        Map<QueueName, BacklogDiagnosis> backlogs = new HashMap<>();
         List<DiagnosedQueue> queues = new ArrayList<>();
         byQueue.forEach((queue, flow) -> {
-            Diagnosis diagnosis = diagnoser.diagnose(queue, flow);
+            QueueContext context = contexts.apply(queue);
+            BacklogDiagnosis backlog = FlowDiagnoser.diagnoseBacklog(flow, context);
+            if (backlog != null) {
+                backlogs.put(queue, backlog);
+            }
+            Diagnosis diagnosis = FlowDiagnoser.withDiscards(backlog, flow, context);
             if (diagnosis != null) {
                 queues.add(new DiagnosedQueue(
                         queue.vhost().value(), queue.value(), flow.backlog().messages(), diagnosis));
             }
         });
-        Findings findings = new Findings(queues, summarize(byQueue));
+        Findings findings = new Findings(queues, backlogs, summarize(byQueue));
         cached = queueCount > QueueReportCache.CACHING_THRESHOLD ? new CacheEntry(clock.nanoTime(), findings) : null;
         return findings;
     }

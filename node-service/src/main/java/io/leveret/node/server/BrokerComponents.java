@@ -303,7 +303,7 @@ final class BrokerComponents {
                 faultHandler);
     }
 
-    private PeerControlClient newPeerClient() {
+    PeerControlClient newPeerClient() {
         return new PeerControlClient(
                 new ControlSignature(deps.config().secret()),
                 deps.clock(),

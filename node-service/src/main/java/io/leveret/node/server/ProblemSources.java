@@ -1,6 +1,9 @@
 package io.leveret.node.server;
 
+import io.leveret.node.control.problems.BacklogProblems;
+import io.leveret.node.control.problems.DiscardProblems;
 import io.leveret.node.control.problems.ProblemCollector;
+import io.leveret.node.runtime.NodeClock;
 
 /** Registers the sources of the list of problems. */
 final class ProblemSources {
@@ -18,7 +21,9 @@ final class ProblemSources {
     }
 
     private static void addFlowSources(BrokerComponents broker, ProblemCollector problems) {
-        // Diagnoses and discards.
+        NodeClock clock = broker.deps.clock();
+        problems.addLocal(new BacklogProblems(broker.clusterView(broker.newPeerClient()), clock));
+        problems.addClusterWide(new DiscardProblems(broker.discards, broker.deps.store()::image, clock));
     }
 
     private static void addRemovalSources(BrokerComponents broker, ProblemCollector problems) {

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.node.SignedRequests;
 import io.leveret.testing.MqttClient;
-import io.leveret.testing.StompClient;
 import java.io.InputStream;
 import java.net.Proxy;
 import java.net.URI;
@@ -60,29 +59,6 @@ class MqttManagementTest extends MqttFixture {
         assertThat(SignedRequests.send(address, method, "/control/retained-messages/" + path, "", "")
                         .statusCode())
                 .isEqualTo(status);
-    }
-
-    @Test
-    void topicsWithoutSubscribersAreCountedButAreNoLoss() throws Exception {
-        var amqp = amqp();
-        amqp.confirmSelect();
-        amqp.basicPublish("amq.topic", "orders.misspelt", null, new byte[1]);
-        amqp.waitForConfirmsOrDie(60_000);
-        closeLater(new StompClient(stompPort)).connect("host:" + vhost).call("SEND", "", "destination:/topic/chat");
-        MqttClient device = socket(MqttClient.V5).withWill("status", "offline", 1).connect("sensor", true);
-        for (int i = 0; i < 20; i++) {
-            device.publish("debug/1/rssi", "-61", 1);
-        }
-        device.sendDisconnect(4);
-
-        await().untilAsserted(() -> {
-            assertThat(get("exchanges/@/amq.topic/outcomes").path("unroutable").asInt())
-                    .isEqualTo(23);
-            String listed = request("POST", "queue-list/diagnoses", "{\"limit\":9,\"vhosts\":[\"" + vhost + "\"]}");
-            assertThat(listed).containsOnlyOnce("amq.topic").contains("\"messages\":1,");
-        });
-        assertThat(get("exchanges/@/amq.topic/discards").findValuesAsString("routing_key"))
-                .contains("orders.misspelt", "debug.1.rssi");
     }
 
     @Test

@@ -22,6 +22,7 @@ import static io.leveret.testing.MqttProperty.TOPIC_ALIAS_MAXIMUM;
 import static io.leveret.testing.MqttProperty.USER_PROPERTY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.leveret.testing.MqttClient;
 import io.leveret.testing.MqttPacket;
@@ -345,5 +346,28 @@ class MqttMessagesTest extends MqttFixture {
         client.write(HexFormat.of().parseHex(hex));
         client.expect(Type.PUBACK);
         assertDisconnected(client, code);
+    }
+
+    @Test
+    void topicsWithoutSubscribersAreCountedButAreNoLoss() throws Exception {
+        var amqp = amqp();
+        amqp.confirmSelect();
+        amqp.basicPublish("amq.topic", "orders.misspelt", null, new byte[1]);
+        amqp.waitForConfirmsOrDie(60_000);
+        closeLater(new StompClient(stompPort)).connect("host:" + vhost).call("SEND", "", "destination:/topic/chat");
+        MqttClient device = socket(V5).withWill("status", "offline", 1).connect("sensor", true);
+        for (int i = 0; i < 20; i++) {
+            device.publish("debug/1/rssi", "-61", 1);
+        }
+        device.sendDisconnect(4);
+
+        await().untilAsserted(() -> {
+            assertThat(get("exchanges/@/amq.topic/outcomes").path("unroutable").asInt())
+                    .isEqualTo(23);
+            String listed = request("POST", "queue-list/diagnoses", "{\"limit\":9,\"vhosts\":[\"" + vhost + "\"]}");
+            assertThat(listed).containsOnlyOnce("amq.topic").contains("\"messages\":1,");
+        });
+        assertThat(get("exchanges/@/amq.topic/discards").findValuesAsString("routing_key"))
+                .contains("orders.misspelt", "debug.1.rssi");
     }
 }

@@ -34,6 +34,13 @@ public record NextStep(String text, @Nullable String command) {
         return run(text, words);
     }
 
+    /** Returns a step with the command {@code leveretctl VERB [-p VHOST] OPTIONS NAME}, whatever the name starts with. */
+    public static NextStep runOn(String text, String vhost, String name, String verb, String... options) {
+        List<String> words = new ArrayList<>(List.of(options));
+        words.addAll(name.startsWith("-") ? List.of("--", name) : List.of(name));
+        return runIn(text, vhost, verb, words.toArray(String[]::new));
+    }
+
     private static NextStep run(String text, List<String> words) {
         return new NextStep(text, words.stream().map(NextStep::quote).collect(Collectors.joining(" ", "leveretctl ", "")));
     }

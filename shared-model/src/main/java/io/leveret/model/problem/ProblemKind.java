@@ -116,68 +116,75 @@ public enum ProblemKind {
     // The flow of messages
     MESSAGES_LOST(define(CRITICAL, QUEUE)
             .title("Queue {name} has lost messages", "{count} queues have lost messages")
-            .nextStep("Publish the messages again, and then acknowledge the loss.")
-            .manual("reference/diagnoses.md")
+            .nextStep("Remove the cause, publish the messages again, and acknowledge the loss.")
+            .manual("reference/diagnoses.md#discards")
+            .orLower()
+            .silencedAs(DiagnosisKind.DISCARDING)
             .alert("LeveretMessagesLost", ZERO)),
     LARGE_DISCARD(define(CRITICAL, QUEUE)
-            .title("{name} has discarded many messages", "{count} queues or exchanges have discarded many messages")
-            .nextStep("Change the responsible setting, or set a dead-letter exchange. Then acknowledge the discards.")
-            .manual("reference/diagnoses.md")
+            .title("{name} has discarded a large number of messages", "{count} queues or exchanges have discarded a large number of messages")
+            .nextStep("Remove the cause, publish the messages again, and acknowledge the loss.")
+            .manual("reference/diagnoses.md#discards")
             .silencedAs(DiagnosisKind.DISCARDING)
             .alert("LeveretLargeDiscard", ZERO)),
-    DEAD_LETTERS_BLOCKED(define(CRITICAL, QUEUE)
-            .title("The dead letters of queue {name} are blocked", "The dead letters of {count} queues are blocked")
-            .nextStep("Create the dead-letter target, or make room in it.")
-            .manual("reference/diagnoses.md")
-            .orLower()
-            .silencedAs(DiagnosisKind.DEAD_LETTERS_BLOCKED)
-            .alert("LeveretDeadLettersBlocked", ofMinutes(5))),
     NO_CONSUMER(define(CRITICAL, QUEUE)
             .title("Queue {name} has no consumer", "{count} queues have no consumer")
-            .nextStep("Start the consumers.")
-            .manual("reference/diagnoses.md")
+            .nextStep("Start a consumer, or delete the queue if it is no longer needed.")
+            .manual("reference/diagnoses.md#diagnoses")
             .orLower()
             .silencedAs(DiagnosisKind.NO_CONSUMER)
             .alert("LeveretNoConsumer", ofMinutes(5))),
     STUCK_CONSUMER(define(CRITICAL, QUEUE)
             .title("Queue {name} has a stuck consumer", "{count} queues have a stuck consumer")
-            .nextStep("Restart the client, or close its connection.")
-            .manual("reference/diagnoses.md")
+            .nextStep("Unless the client is still working, restart it or close its connection, which requeues its messages.")
+            .manual("reference/diagnoses.md#diagnoses")
             .orLower()
             .silencedAs(DiagnosisKind.STUCK_CONSUMER)
             .alert("LeveretStuckConsumer", ofMinutes(5))),
     REDELIVERY_LOOP(define(CRITICAL, QUEUE)
             .title("Queue {name} keeps redelivering a message", "{count} queues keep redelivering a message")
-            .nextStep("Set delivery-limit and a dead-letter exchange, or fix the consumer.")
-            .manual("reference/diagnoses.md")
+            .nextStep("Fix the consumer, or end the loop with a delivery-limit and a dead-letter queue.")
+            .manual("reference/diagnoses.md#diagnoses")
             .orLower()
             .silencedAs(DiagnosisKind.REDELIVERY_LOOP)
             .alert("LeveretRedeliveryLoop", ofMinutes(5))),
     GROWING(define(CRITICAL, QUEUE)
             .title("Queue {name} keeps growing", "{count} queues keep growing")
-            .nextStep("Add consumers, or slow the publishers down.")
-            .manual("reference/diagnoses.md")
+            .nextStep("Address the named cause, add consumers, or publish less.")
+            .manual("reference/diagnoses.md#diagnoses")
             .orLower()
             .silencedAs(DiagnosisKind.GROWING)
             .alert("LeveretQueuesGrowing", ofMinutes(15))),
-    QUEUE_PAUSED(define(WARNING, QUEUE)
-            .title("Queue {name} is paused", "{count} queues are paused")
-            .nextStep("Resume them before they fill the disk.")
-            .manual("reference/diagnoses.md")
-            .silencedAs(DiagnosisKind.PAUSED)
-            .alert("LeveretQueuesPaused", ofMinutes(60))),
+    DEAD_LETTERS_BLOCKED(define(WARNING, QUEUE)
+            .title("The dead letters of queue {name} are blocked", "The dead letters of {count} queues are blocked")
+            .nextStep("Declare and bind the dead-letter target, or make room in it. The dead letters then leave by themselves.")
+            .manual("reference/diagnoses.md#diagnoses")
+            .silencedAs(DiagnosisKind.DEAD_LETTERS_BLOCKED)
+            .alert("LeveretDeadLettersBlocked", ofMinutes(5))),
     DISCARDING(define(WARNING, QUEUE)
             .title("Queue {name} keeps discarding messages", "{count} queues keep discarding messages")
-            .nextStep("Change the responsible setting, or set a dead-letter exchange.")
-            .manual("reference/diagnoses.md")
+            .nextStep("Add or fix consumers, change the named setting, or keep the messages in a dead-letter queue.")
+            .manual("reference/diagnoses.md#discards")
             .silencedAs(DiagnosisKind.DISCARDING)
             .alert("LeveretMessagesDiscarded", ofMinutes(15))),
     UNROUTABLE(define(WARNING, EXCHANGE)
             .title("Exchange {name} keeps dropping unroutable messages", "{count} exchanges keep dropping unroutable messages")
-            .nextStep("Add the missing binding, or an alternate exchange.")
-            .manual("reference/diagnoses.md")
+            .nextStep("Look up the dropped routing keys, and add the missing binding or correct the publisher.")
+            .manual("reference/diagnoses.md#discards")
             .silencedAs(DiagnosisKind.UNROUTABLE)
             .alert("LeveretUnroutableDropped", ofMinutes(15))),
+    QUEUE_FULL(define(WARNING, QUEUE)
+            .title("Queue {name} is full and refuses publishes", "{count} queues are full and refuse publishes")
+            .nextStep("Add consumers, or raise the named limit. Publishers must send the refused messages again.")
+            .manual("reference/diagnoses.md#discards")
+            .silencedAs(DiagnosisKind.DISCARDING)
+            .alert("LeveretQueuesFull", ofMinutes(5))),
+    QUEUE_PAUSED(define(WARNING, QUEUE)
+            .title("Queue {name} is paused", "{count} queues are paused")
+            .nextStep("Resume the deliveries, or pause them again with an end time.")
+            .manual("reference/diagnoses.md#diagnoses")
+            .silencedAs(DiagnosisKind.PAUSED)
+            .alert("LeveretQueuesPaused", ofMinutes(60))),
 
     // Bridges and passive clusters
     PASSIVE_LINK_DOWN(define(CRITICAL, VHOST)
@@ -215,9 +222,9 @@ public enum ProblemKind {
             .nextStep("Stop no node until the mirrors are in sync.")
             .manual("operating/recovery.md")),
     RECENT_DISCARDS(define(INFO, QUEUE)
-            .title("{name} has recently discarded messages", "{count} queues or exchanges have recently discarded messages")
-            .nextStep("Check that this was intended.")
-            .manual("reference/diagnoses.md")
+            .title("{name} has discarded or refused messages", "{count} queues or exchanges have discarded or refused messages")
+            .nextStep("If this was intended, acknowledge it. The note ends an hour after the last discard.")
+            .manual("reference/diagnoses.md#discards")
             .silencedAs(DiagnosisKind.DISCARDING)),
     MESSAGES_REMOVED(define(INFO, QUEUE)
             .title("Queue {name} was purged or deleted with messages", "{count} queues were purged or deleted with messages")
@@ -255,6 +262,21 @@ public enum ProblemKind {
             }
         }
         return null;
+    }
+
+    /** Returns the kind under which a diagnosis is listed. */
+    public static ProblemKind forDiagnosis(DiagnosisKind diagnosis) {
+        return switch (diagnosis) {
+            case REDELIVERY_LOOP -> REDELIVERY_LOOP;
+            case STUCK_CONSUMER -> STUCK_CONSUMER;
+            case NO_CONSUMER -> NO_CONSUMER;
+            case GROWING -> GROWING;
+            case DEAD_LETTERS_BLOCKED -> DEAD_LETTERS_BLOCKED;
+            case PAUSED -> QUEUE_PAUSED;
+            case DOWN -> QUEUE_DOWN;
+            case DISCARDING -> DISCARDING;
+            case UNROUTABLE -> UNROUTABLE;
+        };
     }
 
     /** Returns the name used in JSON, URLs and metrics. */

@@ -25,6 +25,12 @@ public record SilenceKind(DiagnosisKind diagnosis, @Nullable MessageOutcome reas
                 : new SilenceKind(DiagnosisKind.UNROUTABLE, null);
     }
 
+    /** Returns the narrowest kind that hides a problem, given the reason that its object names. */
+    public static SilenceKind of(DiagnosisKind diagnosis, @Nullable String reason) {
+        MessageOutcome outcome = reason == null ? null : MessageOutcome.of(reason);
+        return outcome == null ? new SilenceKind(diagnosis, null) : of(outcome);
+    }
+
     /** Returns null if this release does not know the diagnosis or the reason. Ignores case. */
     public static @Nullable SilenceKind parse(String word) {
         String[] parts = word.toLowerCase(Locale.ROOT).split(":", 2);

@@ -1,10 +1,12 @@
 package io.leveret.node.broker.diagnosis;
 
 import io.leveret.model.view.DiscardCause;
+import io.leveret.model.view.MessageOutcome;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Formats the numbers and clauses of a diagnosis. Avoids {@link String#format}, because 50,000 queues may have one. */
-final class DiagnosisFormat {
+public final class DiagnosisFormat {
     private static final long MINUTE = 60;
     private static final long HOUR = 60 * MINUTE;
     private static final long DAY = 24 * HOUR;
@@ -12,12 +14,12 @@ final class DiagnosisFormat {
     private DiagnosisFormat() {}
 
     /** Returns a number with its noun, such as "1 message" or "14,000 messages". */
-    static String count(long number, String noun) {
+    public static String count(long number, String noun) {
         return number(number) + " " + noun + (number == 1 ? "" : "s");
     }
 
     /** Returns a duration in one unit, rounded down. */
-    static String duration(long millis) {
+    public static String duration(long millis) {
         long seconds = millis / 1_000;
         if (seconds < MINUTE) {
             return count(seconds, "second");
@@ -52,12 +54,14 @@ final class DiagnosisFormat {
     }
 
     static String discards(RecentDiscards discards) {
-        DiscardCause cause = discards.cause();
-        String reason = discards.target() == null
-                ? discards.reason().label().toLowerCase(Locale.ROOT)
-                : "queue '" + discards.target() + "' is full";
         return "discarded " + count(discards.count(), "message") + " in " + duration(discards.windowMillis()) + ": "
-                + reason + (cause == null ? "" : " (" + cause.describe() + ")");
+                + reason(discards.reason(), discards.cause(), discards.target());
+    }
+
+    /** Returns the reason for discards, with the responsible setting. */
+    public static String reason(MessageOutcome reason, @Nullable DiscardCause cause, @Nullable String target) {
+        String text = target == null ? reason.label().toLowerCase(Locale.ROOT) : "queue '" + target + "' is full";
+        return cause == null ? text : text + " (" + cause.describe() + ")";
     }
 
     private static String number(long number) {

@@ -35,6 +35,8 @@ public final class FlowDiagnoser {
     /** Whether the queue is a dead-letter, retry or delay queue that needs no consumer. */
     private final boolean isParked;
 
+    private @Nullable Client stuckClient;
+
     private FlowDiagnoser(FlowSnapshot flow, QueueContext context) {
         this.flow = flow;
         this.context = context;
@@ -56,7 +58,23 @@ public final class FlowDiagnoser {
 
     /** Returns the queue's most specific problem that has lasted long enough and is not silenced, or null. */
     public static @Nullable Diagnosis diagnose(FlowSnapshot flow, QueueContext context) {
-        return flow.periodMillis() > 0 ? new FlowDiagnoser(flow, context).findProblemOrDiscards() : null;
+        return withDiscards(diagnoseBacklog(flow, context), flow, context);
+    }
+
+    /** Like {@link #diagnose}, but ignores discards. */
+    public static @Nullable BacklogDiagnosis diagnoseBacklog(FlowSnapshot flow, QueueContext context) {
+        FlowDiagnoser diagnoser = new FlowDiagnoser(flow, context);
+        Diagnosis problem = flow.periodMillis() > 0 ? diagnoser.findProblem() : null;
+        if (problem == null) {
+            return null;
+        }
+        DiagnosisKind kind = DiagnosisKind.of(problem.kind());
+        DeadLetterBlockage blockage = kind == DiagnosisKind.DEAD_LETTERS_BLOCKED ? flow.blockage() : null;
+        return new BacklogDiagnosis(
+                problem,
+                flow.backlog().messages(),
+                kind == DiagnosisKind.STUCK_CONSUMER ? diagnoser.stuckClient : null,
+                blockage != null && blockage.kind() == DeadLetterBlockage.Kind.TARGET_UNAVAILABLE);
     }
 
     /** Whether the client has held messages for much longer than it usually needs. */
@@ -80,11 +98,13 @@ public final class FlowDiagnoser {
     }
 
     /** Another problem is usually the cause of the discards, so it keeps its kind, and its text mentions them. */
-    private @Nullable Diagnosis findProblemOrDiscards() {
-        Diagnosis problem = backlog.length() > 0 ? findProblem() : null;
+    public static @Nullable Diagnosis withDiscards(
+            @Nullable BacklogDiagnosis backlog, FlowSnapshot flow, QueueContext context) {
+        Diagnosis problem = backlog == null ? null : backlog.diagnosis();
         for (RecentDiscards discards : flow.discards()) {
             if (discards.concernsQueue()
-                    && isSustained(discards, period)
+                    && flow.periodMillis() > 0
+                    && isSustained(discards, flow.periodMillis())
                     && !context.expectedDiscards().test(discards)) {
                 String text = DiagnosisFormat.discards(discards);
                 return problem == null
@@ -106,6 +126,9 @@ public final class FlowDiagnoser {
     }
 
     private @Nullable Diagnosis findProblem() {
+        if (backlog.length() == 0) {
+            return null;
+        }
         long paused = context.pausedMillis();
         if (paused >= period && backlog.ready() > 0 && isReported(DiagnosisKind.PAUSED)) {
             return warning(
@@ -174,6 +197,7 @@ public final class FlowDiagnoser {
             return findIdleConsumer();
         }
         Client worst = Collections.max(stuck, Comparator.comparingLong(Client::held));
+        stuckClient = worst;
         String others = stuck.size() == 1 ? "" : ", like " + DiagnosisFormat.count(stuck.size() - 1L, "other consumer");
         return diagnosis(
                 DiagnosisKind.STUCK_CONSUMER,
@@ -195,6 +219,7 @@ public final class FlowDiagnoser {
                 || millis < SLOW_PERIODS * period) {
             return null;
         }
+        stuckClient = latest;
         return diagnosis(
                 DiagnosisKind.STUCK_CONSUMER, millis, latest.name() + " has taken no message for " + duration(millis));
     }

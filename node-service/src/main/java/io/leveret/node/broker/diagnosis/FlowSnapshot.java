@@ -1,6 +1,8 @@
 package io.leveret.node.broker.diagnosis;
 
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +84,15 @@ public record FlowSnapshot(
             long heldMillis,
             long idleMillis,
             long usualHeldMillis,
-            @Nullable Long lastAckMillis) {}
+            @Nullable Long lastAckMillis) {
+        private static final Pattern CHANNEL_NAME = Pattern.compile("(\\S+ -> \\S+) \\(\\d+\\)/");
+
+        /** Returns the name of its connection, or null if it is part of the broker, like a local shovel. */
+        public @Nullable String connection() {
+            Matcher matcher = CHANNEL_NAME.matcher(consumerId);
+            return matcher.lookingAt() ? matcher.group(1) : null;
+        }
+    }
 
     public enum Role {
         ACTIVE_CONSUMER,

@@ -1,0 +1,152 @@
+package io.leveret.node.control.problems;
+
+import io.leveret.model.problem.NextStep;
+import io.leveret.model.problem.ObjectType;
+import io.leveret.model.problem.ProblemKind;
+import io.leveret.model.problem.ProblemSeverity;
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.Expectations;
+import io.leveret.node.broker.diagnosis.DiagnosisFormat;
+import io.leveret.node.broker.discard.DiscardHistory;
+import io.leveret.node.broker.discard.DiscardKey;
+import io.leveret.node.broker.discard.DiscardTotal;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.runtime.NodeClock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/**
+ * Reports the cluster's recent discards and refused publishes. A queue or exchange has one finding, whose kind is that
+ * of its worst reason. The rules are listed in docs/reference/diagnoses.md.
+ */
+public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage> definitions, NodeClock clock)
+        implements ProblemSource {
+    /** A large loss has this many discards within {@link DiscardTotal#BURST_MILLIS}. A million per hour have fewer. */
+    static final long MIN_LARGE_BURST = 100_000;
+
+    private static final Comparator<Rated> WORST_FIRST = Comparator.comparing(Rated::severity)
+            .thenComparing(Rated::kind)
+            .thenComparingLong(rated -> -rated.total().unacknowledged());
+
+    private record Rated(DiscardTotal total, ProblemKind kind, ProblemSeverity severity) {}
+
+    @Override
+    public List<Finding> find() {
+        long now = clock.currentTimeMillis();
+        Expectations expectations = new Expectations(definitions.get(), now);
+        Map<List<Object>, List<Rated>> byObject = new HashMap<>();
+        for (DiscardTotal total : history.recent().totals()) {
+            DiscardKey key = total.key();
+            if (isReported(total, expectations)) {
+                byObject.computeIfAbsent(List.of(key.vhost(), key.type(), key.name()), object -> new ArrayList<>())
+                        .add(rate(total, now));
+            }
+        }
+        return byObject.values().stream()
+                .map(reasons -> toFinding(reasons.stream().sorted(WORST_FIRST).toList(), now))
+                .toList();
+    }
+
+    private static boolean isReported(DiscardTotal total, Expectations expectations) {
+        DiscardKey key = total.key();
+        // A deleted queue's silences were applied at its deletion. Those of a new queue with its name do not count.
+        boolean isSilenced = key.type() != DiscardKey.Type.DELETED_QUEUE
+                && expectations.isSilenced(key.vhost(), key.name(), key.reason());
+        return total.unacknowledged() > 0
+                && total.isDiagnosed()
+                && !isSilenced
+                && !Expectations.isIntended(key.name(), key.reason(), total.cause(), total.isTemporary());
+    }
+
+    private static Rated rate(DiscardTotal total, long now) {
+        MessageOutcome reason = total.key().reason();
+        boolean exists = total.key().type() != DiscardKey.Type.DELETED_QUEUE;
+        ProblemKind kind = ProblemKind.RECENT_DISCARDS;
+        if (reason == MessageOutcome.CORRUPT || reason == MessageOutcome.QUEUE_LOST) {
+            kind = ProblemKind.MESSAGES_LOST;
+        } else if (reason.category() == MessageOutcome.Category.DECLINED) {
+            boolean isCurrent = exists && now - total.lastAtMillis() < QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS;
+            kind = reason == MessageOutcome.REFUSED && isCurrent ? ProblemKind.QUEUE_FULL : kind;
+        } else if (total.burst() >= MIN_LARGE_BURST) {
+            kind = ProblemKind.LARGE_DISCARD;
+        } else if (reason == MessageOutcome.TARGET_MISSING || reason == MessageOutcome.CYCLE) {
+            // The user wanted to keep these messages, but their queue had already given up on them.
+            return new Rated(total, ProblemKind.MESSAGES_LOST, ProblemSeverity.WARNING);
+        } else if (total.isSustained() && exists) {
+            kind = reason == MessageOutcome.UNROUTABLE ? ProblemKind.UNROUTABLE : ProblemKind.DISCARDING;
+        }
+        return new Rated(total, kind, kind.severity());
+    }
+
+    private static Finding toFinding(List<Rated> reasons, long now) {
+        Rated worst = reasons.get(0);
+        DiscardKey key = worst.total().key();
+        ObjectType type = switch (key.type()) {
+            case QUEUE -> ObjectType.QUEUE;
+            case DELETED_QUEUE -> ObjectType.DELETED_QUEUE;
+            case EXCHANGE -> ObjectType.EXCHANGE;
+        };
+        String evidence =
+                reasons.stream().map(rated -> describe(rated.total(), now)).collect(Collectors.joining(" "));
+        return Finding.of(worst.kind(), type, key.vhost().value(), key.name(), evidence)
+                .severity(worst.severity())
+                .reason(key.reason().word())
+                .since(worst.total().firstAtMillis())
+                .weight(worst.total().unacknowledged())
+                .nextStep(nextStep(worst.kind(), key, reasons.size() == 1));
+    }
+
+    private static String describe(DiscardTotal total, long now) {
+        MessageOutcome reason = total.key().reason();
+        return (reason.category() == MessageOutcome.Category.DECLINED ? "Refused " : "Discarded ")
+                + DiagnosisFormat.count(total.unacknowledged(), "message")
+                + (total.unacknowledged() < total.count() ? " since the acknowledgement" : "")
+                + ", most recently " + DiagnosisFormat.duration(Math.max(0, now - total.lastAtMillis())) + " ago: "
+                + DiagnosisFormat.reason(reason, total.cause(), total.target()) + ".";
+    }
+
+    /** A past loss is acknowledged, for all reasons that the evidence names. An ongoing one ends with its cause. */
+    private static NextStep nextStep(ProblemKind kind, DiscardKey key, boolean isOnlyReason) {
+        String vhost = key.vhost().value();
+        boolean isExchange = key.type() == DiscardKey.Type.EXCHANGE;
+        String name = isExchange && key.name().isEmpty() ? "amq.default" : key.name();
+        if (kind == ProblemKind.UNROUTABLE) {
+            return NextStep.runOn(kind.nextStep(), vhost, name, "list_discards", "--exchange");
+        } else if (kind == ProblemKind.QUEUE_FULL) {
+            return NextStep.of(kind.nextStep());
+        } else if (kind == ProblemKind.DISCARDING) {
+            return NextStep.of(remedy(key.reason()));
+        }
+        String text = kind == ProblemKind.RECENT_DISCARDS
+                ? kind.nextStep()
+                : remedy(key.reason()) + " Then publish the messages again, and acknowledge the loss.";
+        if (isExchange) {
+            return NextStep.runOn(text, vhost, name, "acknowledge_discards", "--exchange");
+        }
+        return isOnlyReason
+                ? NextStep.runOn(text, vhost, name, "acknowledge_discards", "--reason", key.reason().word())
+                : NextStep.runOn(text, vhost, name, "acknowledge_discards");
+    }
+
+    private static String remedy(MessageOutcome reason) {
+        return switch (reason) {
+            case EXPIRED -> "Add consumers, raise the TTL, or keep expired messages in a dead-letter queue.";
+            case MAXLEN -> "Add consumers, raise the named limit, or set overflow to reject-publish.";
+            case REJECTED, DELIVERY_LIMIT -> "Fix the consumer, or keep failed messages in a dead-letter queue.";
+            case TARGET_MISSING -> "Declare the dead-letter exchange, and bind a queue to it.";
+            case TARGET_FULL -> "Make room in the named queue, or set dead-letter-strategy to at-least-once.";
+            case CYCLE -> "Bind a dead-letter queue that does not lead back to this queue.";
+            case CORRUPT -> "Check the disks of the queue's nodes.";
+            case QUEUE_EXPIRED -> "Raise or remove the queue's expires setting.";
+            case QUEUE_LOST -> "Make the queue durable, or mirror it.";
+            case UNROUTABLE -> "Add the missing binding, or correct the publisher.";
+            default -> ProblemKind.DISCARDING.nextStep();
+        };
+    }
+}
