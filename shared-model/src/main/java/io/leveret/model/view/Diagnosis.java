@@ -5,7 +5,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is wrong with a queue's flow of messages. See docs/reference/diagnoses.md.
+ * What is wrong with a queue's flow of messages. See docs/reference/problems.md.
  *
  * @param kind one of {@link DiagnosisKind}; later releases may add kinds
  * @param severity {@link #CRITICAL} or {@link #WARNING}

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what is not a problem, because it is silenced or works as its user intended. The rules are listed in
- * docs/reference/diagnoses.md. Deterministic.
+ * docs/reference/problems.md. Deterministic.
  */
 public record Expectations(DefinitionsImage image, long nowMillis) {
     /** The names that the broker and Spring AMQP generate for the reply queues of RPC clients. */

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The one model behind every diagnosis in the UI, the HTTP API, the CLI and the metrics. The rules are listed in
- * docs/reference/diagnoses.md. Deterministic.
+ * docs/reference/problems.md. Deterministic.
  */
 public final class FlowDiagnoser {
     /** The periods allowed for what is often slow on purpose: long jobs, scheduled tasks, or polling. */

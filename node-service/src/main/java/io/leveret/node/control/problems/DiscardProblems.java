@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /**
  * Reports the cluster's recent discards and refused publishes. A queue or exchange has one finding, whose kind is that
- * of its worst reason. The rules are listed in docs/reference/diagnoses.md.
+ * of its worst reason. The rules are listed in docs/reference/problems.md.
  */
 public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage> definitions, NodeClock clock)
         implements ProblemSource {
