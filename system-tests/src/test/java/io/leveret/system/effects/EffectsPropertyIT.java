@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.leveret.model.control.Behaviour;
 import io.leveret.system.effects.Proposal.EntryPoint;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.ConsoleSession;
 import io.leveret.system.harness.OnSharedCluster;
 import java.util.ArrayList;
 import java.util.EnumSet;

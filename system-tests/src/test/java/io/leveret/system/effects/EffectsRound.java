@@ -10,6 +10,7 @@ import io.leveret.system.effects.Proposal.EntryPoint;
 import io.leveret.system.effects.Topology.Edit;
 import io.leveret.system.effects.Topology.Queue;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.ConsoleSession;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

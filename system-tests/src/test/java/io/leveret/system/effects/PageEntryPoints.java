@@ -2,7 +2,6 @@ package io.leveret.system.effects;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.leveret.system.effects.ConsoleSession.Page;
 import io.leveret.system.effects.Proposal.EntryPoint;
 import io.leveret.system.effects.Topology.Binding;
 import io.leveret.system.effects.Topology.Definition;
@@ -10,6 +9,8 @@ import io.leveret.system.effects.Topology.Edit;
 import io.leveret.system.effects.Topology.Exchange;
 import io.leveret.system.effects.Topology.Policy;
 import io.leveret.system.effects.Topology.Queue;
+import io.leveret.system.harness.ConsoleSession;
+import io.leveret.system.harness.ConsoleSession.Page;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,8 @@
-package io.leveret.system.effects;
+package io.leveret.system.harness;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.net.CookieManager;
 import java.net.URI;
@@ -9,6 +10,7 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** A login to the management UI without JavaScript, which is much cheaper than a browser. Not thread-safe. */
-final class ConsoleSession {
+public final class ConsoleSession {
     private static final Pattern EFFECT = Pattern.compile("(?s)<li data-behaviour=[^>]*>(.*?)</li>");
     private static final Pattern FORM = Pattern.compile("(?s)<form[^>]* action=\"([^\"]*)\".*?</form>");
     private static final Pattern HIDDEN_FIELD =
@@ -34,8 +36,8 @@ final class ConsoleSession {
     private final String token;
 
     /** @param isRefreshing whether the page reloads itself, because its result is not ready */
-    record Page(URI address, String html, boolean isRefreshing) {
-        List<String> effectLines() {
+    public record Page(URI address, String html, boolean isRefreshing) {
+        public List<String> effectLines() {
             return EFFECT.matcher(html)
                     .results()
                     .map(effect ->
@@ -44,7 +46,7 @@ final class ConsoleSession {
         }
 
         /** Returns the hidden fields of the forms that post to the path and contain the text. */
-        Map<String, String> hiddenFields(String action, String text) {
+        public Map<String, String> hiddenFields(String action, String text) {
             Map<String, String> fields = new LinkedHashMap<>();
             for (Matcher form = FORM.matcher(html); form.find(); ) {
                 if (form.group(1).startsWith(action) && form.group().contains(text)) {
@@ -57,7 +59,7 @@ final class ConsoleSession {
             return fields;
         }
 
-        Optional<String> findButtonValue(String name) {
+        public Optional<String> findButtonValue(String name) {
             return Pattern.compile("<button[^>]* name=\"" + name + "\" value=\"([^\"]*)\"")
                     .matcher(html)
                     .results()
@@ -65,7 +67,7 @@ final class ConsoleSession {
                     .findFirst();
         }
 
-        private static String unescape(String text) {
+        public static String unescape(String text) {
             return text.replace("&#39;", "'")
                     .replace("&quot;", "\"")
                     .replace("&lt;", "<")
@@ -74,7 +76,7 @@ final class ConsoleSession {
         }
     }
 
-    ConsoleSession(String admin) throws Exception {
+    public ConsoleSession(String admin) throws Exception {
         this.admin = admin;
         Map<String, String> login = get("/login").hiddenFields("/login", TOKEN_FIELD);
         login.putAll(Map.of("username", "guest", "password", "guest"));
@@ -82,15 +84,15 @@ final class ConsoleSession {
         this.token = get("/policies").hiddenFields("/policies", TOKEN_FIELD).getOrDefault(TOKEN_FIELD, "");
     }
 
-    Page get(String path) throws Exception {
+    public Page get(String path) throws Exception {
         return send(HttpRequest.newBuilder(URI.create(admin + path)));
     }
 
-    Page post(String path, Map<String, String> fields) throws Exception {
+    public Page post(String path, Map<String, String> fields) throws Exception {
         return submit(path, withToken(fields));
     }
 
-    Page upload(String path, Map<String, String> fields, String file) throws Exception {
+    public Page upload(String path, Map<String, String> fields, String file) throws Exception {
         String header = "--" + BOUNDARY + "\r\nContent-Disposition: form-data; name=";
         StringBuilder body = new StringBuilder();
         withToken(fields).forEach((name, value) -> body.append(header + "\"" + name + "\"\r\n\r\n" + value + "\r\n"));
@@ -101,9 +103,12 @@ final class ConsoleSession {
     }
 
     /** Reloads a page until it has its result. */
-    Page awaitResult(Page page) {
+    public Page awaitResult(Page page) {
         return page.isRefreshing
-                ? Vhost.await("the result on " + page.address)
+                ? await("the result on " + page.address)
+                        .pollInSameThread()
+                        .pollDelay(Duration.ZERO)
+                        .pollInterval(Duration.ofMillis(10))
                         .until(() -> send(HttpRequest.newBuilder(page.address)), next -> !next.isRefreshing)
                 : page;
     }
