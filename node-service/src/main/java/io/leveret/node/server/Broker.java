@@ -28,6 +28,7 @@ import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.definitions.StartupDefinitions;
 import io.leveret.node.journal.FileJournal;
 import io.leveret.node.metrics.prometheus.BrokerMetrics;
+import io.leveret.node.metrics.prometheus.ProblemMetrics;
 import io.leveret.node.runtime.CloseStack;
 import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.EventLoops;
@@ -319,7 +320,8 @@ final class Broker implements MemberCommands.OpenBroker {
                 components.authenticator,
                 components.bridges,
                 components.links,
-                components.unroutable);
+                components.unroutable,
+                new ProblemMetrics(components.problems::list, store.localNode(), components.deps.clock()));
         startReplicas();
         restorer.start();
         store.addMajorityListener(new PauseController());

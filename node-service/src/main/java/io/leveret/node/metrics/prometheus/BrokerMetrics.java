@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Collects the metrics of a running broker from local state, so it works without a Raft majority. Channels and queues
+ * Collects the metrics of a running broker from local state, apart from the problems, so it works without a Raft majority. Channels and queues
  * count in plain fields that a scrape reads on their event loops: shared counters would slow every publish, and
  * registered meters every declaration. A RabbitMQ metric without an equivalent is omitted, because a constant 0 would
  * look healthy. Thread-safe.
@@ -43,6 +43,7 @@ public final class BrokerMetrics {
     private final BridgeMetrics bridges;
     private final StandbyMetrics standbyMetrics;
     private final OutcomeMetrics outcomeMetrics;
+    private final ProblemMetrics problems;
 
     /** Starts counting failovers. Call only after the metadata log is replayed, or old events are counted again. */
     public BrokerMetrics(
@@ -54,7 +55,9 @@ public final class BrokerMetrics {
             Authenticator authenticator,
             BridgeManager bridges,
             ReplicationLinks links,
-            UnroutableLog unroutable) {
+            UnroutableLog unroutable,
+            ProblemMetrics problems) {
+        this.problems = problems;
         this.outcomeMetrics = new OutcomeMetrics(replicas.context().outcomes, unroutable);
         this.standbyMetrics = new StandbyMetrics(links);
         this.bridges = new BridgeMetrics(bridges);
@@ -74,6 +77,7 @@ public final class BrokerMetrics {
         var connections = clients.connections().toCompletableFuture();
         var channels = clients.channels().toCompletableFuture();
         var replicaStats = replicas.collectStatistics().toCompletableFuture();
+        ProblemMetrics.Sample sample = selection.isDetailed() ? null : problems.sample();
         CompletableFuture.allOf(connections, channels, replicaStats).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         ClusterImage image = store.cluster();
         QueueDiagnoses.Diagnoser diagnoser =
@@ -112,6 +116,7 @@ public final class BrokerMetrics {
                         .toList(),
                 queues,
                 abandoned,
+                sample,
                 localStats.currentTimeMillis());
     }
 
@@ -123,6 +128,9 @@ public final class BrokerMetrics {
         mirrorMetrics.write(scrape, out);
         bridges.write(selection, out);
         standbyMetrics.write(selection, out);
+        if (scrape.problems() != null) {
+            ProblemMetrics.write(scrape.problems(), out);
+        }
         if (selection.isDetailed()) {
             DefinitionMetrics.write(scrape.image().definitions(), selection, out);
         }

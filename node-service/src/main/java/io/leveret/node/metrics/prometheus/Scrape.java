@@ -6,6 +6,7 @@ import io.leveret.node.clients.ConnectionStatistics;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The statistics collected from the event loops for one request, limited to the selected vhosts. {@code abandoned}
@@ -17,4 +18,5 @@ record Scrape(
         List<ChannelStatistics> channels,
         List<QueueMetricsSnapshot> queues,
         Map<QueueName, Long> abandoned,
+        ProblemMetrics.@Nullable Sample problems,
         long timeMillis) {}
