@@ -1,7 +1,20 @@
-# Alerts for Leveret. They need /metrics of all nodes, with one job for each cluster: see docs/operating/monitoring.md.
+# Alerts for Leveret. They need /metrics of all nodes, with one job for each cluster: see docs/operating/problems.md.
 groups:
   - name: leveret
     rules:
+      - alert: LeveretProblemsIncomplete
+        # One complete list is enough, because the rules take the maximum. A node without a list omits the metric.
+        expr: >-
+          min by (namespace, job) (leveret_problems_unknown_nodes) > 0
+          or count by (namespace, job) (leveret_node_running == 1 unless on (job, instance) leveret_problems_unknown_nodes)
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The problems of {{ $value }} nodes of {{ $labels.job }} are unknown"
+          description: >-
+            The nodes do not respond, or run a release before 1.4.0. Other alerts may resolve or stay silent although
+            their problem lasts. "leveretctl problems" names the nodes.
+
       - alert: LeveretNodeUnreachable
         expr: up == 0 and on (job, instance) max_over_time(leveret_node_running[1d])
         for: 2m
@@ -11,15 +24,6 @@ groups:
           description: >-
             Start the node if its process has ended; the last lines of its log say why it did. If it runs, check the
             network between Prometheus and its metrics port.
-
-      - alert: LeveretNodeDown
-        expr: max by (namespace, job) (leveret_cluster_nodes - leveret_cluster_nodes_up) > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.job }} lacks {{ $value }} of its nodes"
-          description: >-
-            "rabbitmqctl cluster_status" names them. Start them, and stop no other node until then.
 
       - alert: LeveretNodeNotServing
         # A standby waits beside a node that is alone in its cluster, and that is no fault.
@@ -31,35 +35,6 @@ groups:
           description: >-
             Start the other nodes, or run "rabbitmqctl start_app" on this one.
 
-      - alert: LeveretAuthBackendDown
-        expr: leveret_auth_backend_up == 0
-        for: 2m
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.instance }} cannot use the authentication backend {{ $labels.backend }}"
-          description: >-
-            Its users may be unable to log in. The log of the node and /api/health/checks/auth-backends have the reason.
-
-      - alert: LeveretNodePaused
-        expr: leveret_node_paused == 1
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.instance }} has no majority and refuses clients"
-          description: >-
-            Start the other nodes or repair the network; the node then resumes by itself. If they are permanently lost, see
-            docs/operating/partitions.md.
-
-      - alert: LeveretQueuesLeaderless
-        expr: max by (namespace, job) (leveret_cluster_queues_leaderless) > 0
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $value }} queues of {{ $labels.job }} have no leader"
-          description: >-
-            Start the node that led them: no other has all their messages. The Queues page names them. Afterwards mirror
-            them with ha-sync-mode automatic.
-
       - alert: LeveretQueuesUnprotected
         expr: leveret_queue_unprotected > 0
         for: 5m
@@ -69,16 +44,6 @@ groups:
           description: >-
             Do not stop this node. Start the nodes of the mirrors, and run "rabbitmqctl sync_queue" for queues with
             ha-sync-mode manual.
-
-      - alert: LeveretMirrorsOutOfSync
-        expr: leveret_queue_mirrors - leveret_queue_mirrors_in_sync > 0
-        for: 30m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $value }} mirrors of queues on {{ $labels.instance }} are not in sync"
-          description: >-
-            Wait if the lag falls. Otherwise start nodes that are down, end alarms, which hold synchronisation up, or
-            run "rabbitmqctl sync_queue".
 
       - alert: LeveretMirrorsEvicted
         expr: sum by (namespace, job, mirror) (increase(leveret_mirror_evictions_total[15m])) > 0
@@ -108,15 +73,6 @@ groups:
             Start the former leader with its data directory, and the messages come back. Set ha-promote-on-failure to
             when-synced if queues should rather wait.
 
-      - alert: LeveretQueuesIncomplete
-        expr: max by (namespace, job) (leveret_cluster_queues_incomplete) > 0
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $value }} queues of {{ $labels.job }} may lack messages that only an absent node has"
-          description: >-
-            leveretctl cluster_status names the node and the queues. Start that node, and keep its disk.
-
       - alert: LeveretMessagesAbandoned
         expr: max by (namespace, job) (leveret_cluster_replicas_abandoned) > 0
         for: 15m
@@ -126,45 +82,6 @@ groups:
           description: >-
             Start the nodes that are down. Do not reset them or delete their data, because that loses these messages.
 
-      - alert: LeveretMessagesSetAside
-        expr: leveret_messages_set_aside > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} has set aside {{ $value }} messages, which no consumer gets"
-          description: >-
-            "leveretctl list_set_aside" on that node names their queues and the reason. Bring them back with
-            restore_set_aside, or delete them with discard_set_aside: see docs/operating/recovery.md.
-
-      - alert: LeveretQueuesPaused
-        expr: sum by (namespace, job) (leveret_queue_paused) > 0
-        for: 1h
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $value }} queues of {{ $labels.job }} are paused, and their consumers get nothing"
-          description: >-
-            "leveretctl list_queues name state" names them, and the timeline shows who paused them. Run
-            "leveretctl resume_queue" before they fill the disk.
-
-      - alert: LeveretReplicationLinkDown
-        expr: leveret_standby_link_down == 1
-        for: 2m
-        labels: {severity: critical}
-        annotations:
-          summary: "The passive vhost {{ $labels.vhost }} of {{ $labels.job }} does not replicate"
-          description: >-
-            "leveretctl standby status" gives the reason. If the active cluster is lost, fail over with
-            "leveretctl standby promote": see docs/operating/active-passive.md.
-
-      - alert: LeveretReplicationLag
-        expr: leveret_standby_lag_seconds > 30
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "The passive vhost {{ $labels.vhost }} of {{ $labels.job }} lags by {{ $value }} seconds"
-          description: >-
-            A failover would lose the messages of that time. "leveretctl standby status --queues" names the queues.
-
       - alert: LeveretCopyNotComplete
         expr: leveret_standby_complete == 0
         for: 30m
@@ -172,7 +89,7 @@ groups:
         annotations:
           summary: "The passive vhost {{ $labels.vhost }} of {{ $labels.job }} still lacks the backlog"
           description: >-
-            It is not a usable copy yet. "leveretctl standby status --queues" shows how many messages are waiting.
+            It is not a usable copy yet. "leveretctl passive status --queues" shows how many messages are waiting.
 
       - alert: LeveretCopySetAside
         expr: leveret_standby_messages_set_aside > 0
@@ -182,52 +99,6 @@ groups:
           description: >-
             They may be the last copies. "leveretctl list_set_aside" on that node names their queues: see
             docs/operating/active-passive.md.
-
-      - alert: LeveretBridgeDown
-        expr: leveret_bridges_down > 0 or leveret_cluster_bridges_invalid > 0
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $value }} shovels, federation links or migration bridges are down on {{ $labels.instance }}"
-          description: >-
-            "leveretctl shovel_status", "federation_status" and "migrate status" give the reason. Messages wait at the
-            source meanwhile.
-
-      - alert: LeveretBridgeBlocked
-        expr: leveret_bridges_blocked > 0
-        for: 10m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $value }} bridges of kind {{ $labels.kind }} on {{ $labels.instance }} cannot deliver"
-          description: >-
-            The destination is full, has an alarm, or refuses a message. The status of the bridge names it. Act before the
-            consumer timeout of the source, 30 minutes by default, requeues what the bridge holds.
-
-      - alert: LeveretReplicasFaulty
-        expr: leveret_replicas_faulty > 0
-        for: 2m
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $value }} replicas on {{ $labels.instance }} are broken or have lost messages"
-          description: >-
-            The page of the queue and the log have the reason. Check the disk, and see docs/operating/alarms.md.
-
-      - alert: LeveretMemoryAlarm
-        expr: rabbitmq_alarms_memory_used_watermark == 1
-        for: 1m
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.instance }} is short of memory, and all publishers are blocked"
-          description: >-
-            Add consumers to long queues or purge them, close leaked connections, or give the node more memory.
-
-      - alert: LeveretDiskAlarm
-        expr: rabbitmq_alarms_free_disk_space_watermark == 1
-        labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.instance }} is short of disk space, and all publishers are blocked"
-          description: >-
-            Enlarge the volume, or consume or purge long queues. Delete no file in the data directory.
 
       - alert: LeveretDiskFilling
         expr: predict_linear(rabbitmq_disk_space_available_bytes[1h], 4 * 3600) < rabbitmq_disk_space_available_limit_bytes
@@ -239,14 +110,6 @@ groups:
             Find the queue that grows. Add consumers, enlarge the volume, or give it a policy with inherit,
             max-length-bytes and overflow reject-publish.
 
-      - alert: LeveretDiskHanging
-        expr: leveret_disk_hanging == 1
-        labels: {severity: critical}
-        annotations:
-          summary: "The disk of {{ $labels.instance }} is not responding"
-          description: >-
-            Check the storage and the log of the kernel. The node resumes by itself when the disk responds.
-
       - alert: LeveretSocketsRunningOut
         expr: rabbitmq_process_open_tcp_sockets / rabbitmq_process_max_tcp_sockets > 0.8
         for: 5m
@@ -257,22 +120,436 @@ groups:
             Find the application that leaks connections with "rabbitmqctl list_connections user peer_host", or raise the
             limit of open files.
 
+      # The remaining rules are generated from ProblemKind: see CONTRIBUTING.md. Each reads the list of problems, so that
+      # silences apply. Its other metrics add labels, or stand in on a node that has no list.
+
+      - alert: LeveretNoMajority
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="no_majority"}) > 0
+        for: 30s
+        labels: {severity: critical, problem: no_majority}
+        annotations:
+          summary: "{{ $labels.job }}: The cluster has no majority and is paused"
+          description: >-
+            Start the nodes that are down, or repair the network between them.
+            "leveretctl problems" has the evidence. See docs/operating/partitions.md.
+
+      - alert: LeveretNodeDown
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="node_down"}) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_cluster_nodes - leveret_cluster_nodes_up) > 0
+        for: 5m
+        labels: {severity: warning, problem: node_down}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} nodes are down"
+          description: >-
+            Start the nodes, and stop no other until then.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+
+      - alert: LeveretDiskHanging
+        expr: >-
+          leveret_disk_hanging == 1
+          or on (job, instance) max without (kind, severity) (leveret_problems{kind="disk_hanging"}) > 0
+        for: 0m
+        labels: {severity: critical, problem: disk_hanging}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is not responding"
+          description: >-
+            Check the storage and the kernel's log. The node resumes when the disk responds.
+            "leveretctl problems" has the evidence. See docs/operating/alarms.md.
+
+      - alert: LeveretNodePaused
+        expr: >-
+          leveret_node_paused == 1
+          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="node_paused"}) > 0
+        for: 30s
+        labels: {severity: critical, problem: node_paused}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} nodes have no majority and are paused"
+          description: >-
+            Repair the network to the other nodes. The node then resumes by itself.
+            "leveretctl problems" has the evidence. See docs/operating/partitions.md.
+
+      - alert: LeveretLinkBroken
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="link_broken"}) > 0
+        for: 1m
+        labels: {severity: critical, problem: link_broken}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} pairs of nodes cannot reach each other"
+          description: >-
+            Repair the network between the nodes.
+            "leveretctl problems" has the evidence. See docs/operating/partitions.md.
+
+      - alert: LeveretMemoryAlarm
+        expr: >-
+          rabbitmq_alarms_memory_used_watermark == 1
+          or on (job, instance) max without (kind, severity) (leveret_problems{kind="memory_alarm"}) > 0
+        for: 1m
+        labels: {severity: critical, problem: memory_alarm}
+        annotations:
+          summary: "Memory alarm on {{ $labels.instance }}: publishers are blocked"
+          description: >-
+            Consume or purge long queues, close leaked connections, or give the node more memory.
+            "leveretctl problems" has the evidence. See docs/operating/alarms.md.
+
+      - alert: LeveretDiskAlarm
+        expr: >-
+          rabbitmq_alarms_free_disk_space_watermark == 1
+          or on (job, instance) max without (kind, severity) (leveret_problems{kind="disk_alarm"}) > 0
+        for: 0m
+        labels: {severity: critical, problem: disk_alarm}
+        annotations:
+          summary: "Disk alarm on {{ $labels.instance }}: publishers are blocked"
+          description: >-
+            Enlarge the volume, or consume or purge long queues. Delete no file in the data directory.
+            "leveretctl problems" has the evidence. See docs/operating/alarms.md.
+
+      - alert: LeveretAuthBackendDown
+        expr: >-
+          leveret_auth_backend_up == 0
+          or on (job, instance) max without (kind, severity) (leveret_problems{kind="auth_backend_down"}) > 0
+        for: 2m
+        labels: {severity: critical, problem: auth_backend_down}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use an authentication backend"
+          description: >-
+            Start the backend's server, or repair the network to it.
+            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.
+
+      - alert: LeveretCertificateExpiring
+        expr: >-
+          max without (kind, severity) (leveret_problems{kind="certificate_expiring",severity!="info"}) > 0
+        for: 0m
+        labels: {severity: warning, problem: certificate_expiring}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} needs renewal"
+          description: >-
+            Replace the certificate's files. The node reloads them.
+            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.
+
+      - alert: LeveretCertificateExpiring
+        expr: >-
+          max without (kind, severity) (leveret_problems{kind="certificate_expiring",severity="critical"}) > 0
+        for: 0m
+        labels: {severity: critical, problem: certificate_expiring}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} needs renewal"
+          description: >-
+            Replace the certificate's files. The node reloads them.
+            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.
+
+      - alert: LeveretClockSkew
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="clock_skew"}) > 0
+        for: 5m
+        labels: {severity: warning, problem: clock_skew}
+        annotations:
+          summary: "{{ $labels.job }}: The clocks of the nodes differ"
+          description: >-
+            Synchronise the clocks, for example with NTP.
+            "leveretctl problems" has the evidence. See docs/operating/clustering.md.
+
+      - alert: LeveretQueuesLeaderless
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="queue_down"}) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_cluster_queues_leaderless) > 0
+        for: 1m
+        labels: {severity: critical, problem: queue_down}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues are down"
+          description: >-
+            Start the nodes that led them.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+
+      - alert: LeveretQueuesBlocked
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="queue_blocked"}) > 0
+        for: 1m
+        labels: {severity: critical, problem: queue_blocked}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues refuse publishes"
+          description: >-
+            Synchronise or add mirrors, or lower ha-min-in-sync.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+
+      - alert: LeveretQueuesIncomplete
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="queue_incomplete"}) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_cluster_queues_incomplete) > 0
+        for: 1m
+        labels: {severity: critical, problem: queue_incomplete}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues may lack older messages"
+          description: >-
+            Start the nodes that have the messages, and keep their disks.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+
+      - alert: LeveretReplicasFaulty
+        expr: >-
+          leveret_replicas_faulty > 0
+          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="replica_faulty"}) > 0
+        for: 2m
+        labels: {severity: critical, problem: replica_faulty}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues have a faulty replica"
+          description: >-
+            Check the disk of the replica's node, and read the cause in its log.
+            "leveretctl problems" has the evidence. See docs/operating/alarms.md.
+
+      - alert: LeveretQueuesAtRisk
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="queue_at_risk"}) > 0
+        for: 5m
+        labels: {severity: warning, problem: queue_at_risk}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues would not survive another failure"
+          description: >-
+            Stop no node until each queue has a mirror in sync that can take over.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+
+      - alert: LeveretMirrorsOutOfSync
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="mirrors_not_synchronised"}) > 0
+          or on (namespace, job) leveret_queue_mirrors - leveret_queue_mirrors_in_sync > 0
+        for: 30m
+        labels: {severity: warning, problem: mirrors_not_synchronised}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues have mirrors that are not synchronised"
+          description: >-
+            Synchronise them, or set ha-sync-mode to automatic.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+
+      - alert: LeveretMessagesSetAside
+        expr: >-
+          leveret_messages_set_aside > 0
+          or on (job, instance) max without (kind, severity) (leveret_problems{kind="messages_set_aside"}) > 0
+        for: 5m
+        labels: {severity: warning, problem: messages_set_aside}
+        annotations:
+          summary: "{{ $labels.instance }} has set messages aside"
+          description: >-
+            Restore or discard them.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+
+      - alert: LeveretMessagesLost
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="messages_lost"}) > 0
+          or on (namespace, job) count by (namespace, job) (increase(leveret_messages_discarded_total{reason=~"queue_lost|corrupt"}[15m]) > 0 unless on (job, instance) leveret_problems_unknown_nodes)
+        for: 0m
+        labels: {severity: critical, problem: messages_lost}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues have lost messages"
+          description: >-
+            Publish the messages again, and then acknowledge the loss.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretLargeDiscard
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="large_discard"}) > 0
+        for: 0m
+        labels: {severity: critical, problem: large_discard}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues or exchanges have discarded many messages"
+          description: >-
+            Change the responsible setting, or set a dead-letter exchange. Then acknowledge the discards.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretDeadLettersBlocked
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="dead_letters_blocked",severity!="info"}) > 0
+          or on (namespace, job) sum by (namespace, job) (leveret_queues_diagnosed{kind="dead_letters_blocked"} unless on (job, instance) leveret_problems_unknown_nodes) > 0
+        for: 5m
+        labels: {severity: warning, problem: dead_letters_blocked}
+        annotations:
+          summary: "{{ $labels.job }}: The dead letters of {{ $value }} queues are blocked"
+          description: >-
+            Create the dead-letter target, or make room in it.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretDeadLettersBlocked
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="dead_letters_blocked",severity="critical"}) > 0
+        for: 5m
+        labels: {severity: critical, problem: dead_letters_blocked}
+        annotations:
+          summary: "{{ $labels.job }}: The dead letters of {{ $value }} queues are blocked"
+          description: >-
+            Create the dead-letter target, or make room in it.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretNoConsumer
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="no_consumer",severity!="info"}) > 0
+          or on (namespace, job) sum by (namespace, job) (leveret_queues_diagnosed{kind="no_consumer"} unless on (job, instance) leveret_problems_unknown_nodes) > 0
+        for: 5m
+        labels: {severity: warning, problem: no_consumer}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues have no consumer"
+          description: >-
+            Start the consumers.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretNoConsumer
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="no_consumer",severity="critical"}) > 0
+        for: 5m
+        labels: {severity: critical, problem: no_consumer}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues have no consumer"
+          description: >-
+            Start the consumers.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretStuckConsumer
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="stuck_consumer",severity!="info"}) > 0
+          or on (namespace, job) sum by (namespace, job) (leveret_queues_diagnosed{kind="stuck_consumer"} unless on (job, instance) leveret_problems_unknown_nodes) > 0
+        for: 5m
+        labels: {severity: warning, problem: stuck_consumer}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues have a stuck consumer"
+          description: >-
+            Restart the client, or close its connection.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretStuckConsumer
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="stuck_consumer",severity="critical"}) > 0
+        for: 5m
+        labels: {severity: critical, problem: stuck_consumer}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues have a stuck consumer"
+          description: >-
+            Restart the client, or close its connection.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretRedeliveryLoop
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="redelivery_loop",severity!="info"}) > 0
+          or on (namespace, job) sum by (namespace, job) (leveret_queues_diagnosed{kind="redelivery_loop"} unless on (job, instance) leveret_problems_unknown_nodes) > 0
+        for: 5m
+        labels: {severity: warning, problem: redelivery_loop}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues keep redelivering a message"
+          description: >-
+            Set delivery-limit and a dead-letter exchange, or fix the consumer.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretRedeliveryLoop
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="redelivery_loop",severity="critical"}) > 0
+        for: 5m
+        labels: {severity: critical, problem: redelivery_loop}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues keep redelivering a message"
+          description: >-
+            Set delivery-limit and a dead-letter exchange, or fix the consumer.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretQueuesGrowing
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="growing",severity!="info"}) > 0
+          or on (namespace, job) sum by (namespace, job) (leveret_queues_diagnosed{kind="growing"} unless on (job, instance) leveret_problems_unknown_nodes) > 0
+        for: 15m
+        labels: {severity: warning, problem: growing}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues keep growing"
+          description: >-
+            Add consumers, or slow the publishers down.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretQueuesGrowing
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="growing",severity="critical"}) > 0
+        for: 15m
+        labels: {severity: critical, problem: growing}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues keep growing"
+          description: >-
+            Add consumers, or slow the publishers down.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretQueuesPaused
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="queue_paused"}) > 0
+          or on (namespace, job) sum by (namespace, job) (leveret_queue_paused unless on (job, instance) leveret_problems_unknown_nodes) > 0
+        for: 60m
+        labels: {severity: warning, problem: queue_paused}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues are paused"
+          description: >-
+            Resume them before they fill the disk.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
       - alert: LeveretMessagesDiscarded
-        expr: rate(leveret_messages_discarded_total{reason!~"unroutable|queue_auto_deleted"}[5m]) > 0
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="discarding"}) > 0
+          or on (namespace, job) count without () (rate(leveret_messages_discarded_total{reason!~"unroutable|queue_auto_deleted"}[5m]) > 0 unless on (job, instance) leveret_problems_unknown_nodes)
         for: 15m
-        labels: {severity: warning}
+        labels: {severity: warning, problem: discarding}
         annotations:
-          summary: "Queues on {{ $labels.instance }} keep discarding messages ({{ $labels.reason }})"
+          summary: "{{ $labels.job }}: {{ $value }} queues keep discarding messages"
           description: >-
-            /metrics/detailed?family=outcome_metrics names the queues, and leveretctl message_outcomes the responsible
-            setting. Change it, or set a dead-letter exchange. If the discards are intended, exclude their reason here.
+            Change the responsible setting, or set a dead-letter exchange.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
       - alert: LeveretUnroutableDropped
-        # In MQTT, a topic without subscribers is normal.
-        expr: rate(rabbitmq_global_messages_unroutable_dropped_total{protocol!~"mqtt.*"}[5m]) > 0
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="unroutable"}) > 0
+          or on (namespace, job) count without () (rate(rabbitmq_global_messages_unroutable_dropped_total{protocol!~"mqtt.*"}[5m]) > 0 unless on (job, instance) leveret_problems_unknown_nodes)
         for: 15m
-        labels: {severity: warning}
+        labels: {severity: warning, problem: unroutable}
         annotations:
-          summary: "Clients of {{ $labels.instance }} publish messages that reach no queue"
+          summary: "{{ $labels.job }}: {{ $value }} exchanges keep dropping unroutable messages"
           description: >-
-            /metrics/detailed?family=channel_exchange_metrics names channel and exchange. Add the missing binding, or an
-            alternate exchange.
+            Add the missing binding, or an alternate exchange.
+            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+
+      - alert: LeveretReplicationLinkDown
+        expr: >-
+          leveret_standby_link_down == 1
+          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="passive_link_down"}) > 0
+        for: 2m
+        labels: {severity: critical, problem: passive_link_down}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} passive vhosts do not replicate"
+          description: >-
+            Repair the connection to the active cluster. If that cluster is lost, promote this one.
+            "leveretctl problems" has the evidence. See docs/operating/active-passive.md.
+
+      - alert: LeveretReplicationLag
+        expr: >-
+          count without () (leveret_standby_lag_seconds > 30)
+          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="passive_lag"}) > 0
+        for: 5m
+        labels: {severity: warning, problem: passive_lag}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} passive vhosts lag"
+          description: >-
+            Check the network to the active cluster, and this cluster's disks.
+            "leveretctl problems" has the evidence. See docs/operating/active-passive.md.
+
+      - alert: LeveretBridgeDown
+        expr: >-
+          (leveret_bridges_down > 0 or leveret_cluster_bridges_invalid > 0)
+          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="bridge_down"}) > 0
+        for: 5m
+        labels: {severity: warning, problem: bridge_down}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} shovels or federation links are down"
+          description: >-
+            Correct the definition, or start the other broker. Messages wait at the source.
+            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.
+
+      - alert: LeveretBridgeBlocked
+        expr: >-
+          leveret_bridges_blocked > 0
+          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="bridge_blocked"}) > 0
+        for: 10m
+        labels: {severity: warning, problem: bridge_blocked}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} shovels or federation links cannot deliver"
+          description: >-
+            Make room at the destination, or end its alarm.
+            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.

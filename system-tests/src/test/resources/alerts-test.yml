@@ -1,4 +1,4 @@
-# For "promtool test rules": the alerts that join several series.
+# For "promtool test rules": scenarios with several series. AlertRulesIT also checks the delay of each kind of problem.
 rule_files: [../../../../deploy/prometheus/alerts.yml]
 tests:
   - name: a node dies, and each alert fires once although two nodes see it
@@ -120,3 +120,82 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 10m
         exp_samples: []
+  - name: a million lost messages fire immediately, even on a node that has no list
+    interval: 1m
+    input_series:
+      - {series: 'leveret_messages_discarded_total{job="mq",instance="a",reason="queue_lost"}', values: 0x9 1000000x9}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="LeveretMessagesLost"}', value: 1}
+  - name: what is silenced or acknowledged fires nothing, although the counters show it
+    interval: 1m
+    input_series:
+      - {series: 'leveret_node_running{job="mq",instance="a"}', values: 1x70}
+      - {series: 'leveret_problems_unknown_nodes{job="mq",instance="a"}', values: 0x70}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="discarding",severity="warning"}', values: 0x70}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="recent_discards",severity="info"}', values: 1x70}
+      - {series: 'leveret_messages_discarded_total{job="mq",instance="a",reason="expired"}', values: 0+5x70}
+      - {series: 'leveret_messages_discarded_total{job="mq",instance="a",reason="queue_lost"}', values: 0x65 9x4}
+      - {series: 'rabbitmq_global_messages_unroutable_dropped_total{job="mq",instance="a"}', values: 0+5x70}
+      - {series: 'leveret_queue_paused{job="mq",instance="a"}', values: 1x70}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 70m, exp_samples: []}
+  - name: during an upgrade, the diagnoses and discards of an older node fire, and the gap is reported
+    interval: 1m
+    input_series:
+      - {series: 'leveret_node_running{job="mq",instance="new"}', values: 1x20}
+      - {series: 'leveret_problems_unknown_nodes{job="mq",instance="new"}', values: 1x20}
+      - {series: 'leveret_node_running{job="mq",instance="old"}', values: 1x20}
+      - {series: 'leveret_queues_diagnosed{job="mq",instance="old",kind="no_consumer"}', values: 2x20}
+      - {series: 'leveret_queues_diagnosed{job="mq",instance="old",kind="dead_letters_blocked"}', values: 1x20}
+      - {series: 'leveret_messages_discarded_total{job="mq",instance="old",reason="maxlen"}', values: 0+5x20}
+      - {series: 'rabbitmq_global_messages_unroutable_dropped_total{job="mq",instance="old"}', values: 0+5x20}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="LeveretProblemsIncomplete"}', value: 1}
+          - {labels: '{alertname="LeveretNoConsumer"}', value: 1}
+          - {labels: '{alertname="LeveretDeadLettersBlocked"}', value: 1}
+          - {labels: '{alertname="LeveretMessagesDiscarded"}', value: 1}
+          - {labels: '{alertname="LeveretUnroutableDropped"}', value: 1}
+  - name: a problem that several nodes and metrics report fires once, with its cause or its instance
+    interval: 1m
+    input_series:
+      - {series: 'leveret_problems{job="mq",instance="a",kind="queue_down",severity="critical",cause="node_down"}', values: 4x5}
+      - {series: 'leveret_problems{job="mq",instance="b",kind="queue_down",severity="critical",cause="node_down"}', values: 4x5}
+      - {series: 'leveret_cluster_queues_leaderless{job="mq",instance="a"}', values: 4x5}
+      - {series: 'leveret_problems{job="mq",instance="b",kind="disk_alarm",severity="critical"}', values: 1x5}
+      - {series: 'rabbitmq_alarms_free_disk_space_watermark{job="mq",instance="b"}', values: 1x5}
+    promql_expr_test:
+      - expr: count by (alertname, cause, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="LeveretQueuesLeaderless",cause="node_down"}', value: 1}
+          - {labels: '{alertname="LeveretDiskAlarm",instance="b"}', value: 1}
+  - name: a warning keeps firing while its problem becomes critical
+    interval: 1m
+    input_series:
+      - {series: 'leveret_problems{job="mq",instance="a",kind="no_consumer",severity="warning"}', values: 1x9 stale}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="no_consumer",severity="critical"}', values: _x10 1x9}
+    promql_expr_test:
+      - expr: count by (severity, alertstate) (ALERTS)
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{severity="warning",alertstate="firing"}', value: 1}
+          - {labels: '{severity="critical",alertstate="pending"}', value: 1}
+  - name: a node that is cut off alerts for itself, and not for the cluster or its queues
+    interval: 1m
+    input_series:
+      - {series: 'leveret_node_paused{job="mq",instance="a"}', values: 1x5}
+      - {series: 'leveret_node_paused{job="mq",instance="b"}', values: 0x5}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="no_majority",severity="critical"}', values: 1x5}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="queue_down",severity="critical",cause="no_majority"}', values: 9x5}
+      - {series: 'leveret_problems{job="mq",instance="b",kind="node_paused",severity="critical"}', values: 1x5}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 5m
+        exp_samples:
+          - {labels: '{alertname="LeveretNodePaused",instance="a"}', value: 1}

@@ -28,7 +28,7 @@ public enum ProblemKind {
             .title("The cluster has no majority and is paused")
             .nextStep("Start the nodes that are down, or repair the network between them.")
             .manual("operating/partitions.md")
-            .alert("LeveretNodePaused", ofSeconds(30))),
+            .alert("LeveretNoMajority", ofSeconds(30))),
     NODE_DOWN(define(WARNING, NODE)
             .title("{name} is down", "{count} nodes are down")
             .nextStep("Start the nodes, and stop no other until then.")
@@ -101,7 +101,7 @@ public enum ProblemKind {
             .title("Queue {name} would not survive another failure", "{count} queues would not survive another failure")
             .nextStep("Stop no node until each queue has a mirror in sync that can take over.")
             .manual("operating/recovery.md")
-            .alert("LeveretQueuesUnprotected", ofMinutes(5))),
+            .alert("LeveretQueuesAtRisk", ofMinutes(5))),
     MIRRORS_NOT_SYNCHRONISED(define(WARNING, QUEUE)
             .title("Queue {name} has a mirror that is not synchronised", "{count} queues have mirrors that are not synchronised")
             .nextStep("Synchronise them, or set ha-sync-mode to automatic.")
@@ -326,7 +326,7 @@ public enum ProblemKind {
         return definition.silence;
     }
 
-    /** Returns null for a note. Several kinds may share an alert. */
+    /** Returns null for a note. */
     public @Nullable Alert alert() {
         return definition.alert;
     }

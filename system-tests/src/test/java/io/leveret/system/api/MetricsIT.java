@@ -9,12 +9,11 @@ import com.rabbitmq.client.MessageProperties;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Leaders;
 import io.leveret.system.harness.OnSharedCluster;
-import io.leveret.system.harness.Requirement;
+import io.leveret.system.harness.Promtool;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Test;
 /** What Prometheus gets from real nodes and the admin, and the rules and the dashboard that read it. */
 @OnSharedCluster
 class MetricsIT {
-    private static final String PROMTOOL = "/usr/bin/promtool";
     private static final Path RULES = Cluster.HOME.resolve("deploy/prometheus/alerts.yml");
     private static final Path DASHBOARD = Cluster.HOME.resolve("deploy/grafana/leveret.json");
     private static final Pattern METRIC =
@@ -47,26 +45,14 @@ class MetricsIT {
         try (Connection connection = cluster.connect(1)) {
             fill(connection, "checked");
             for (String form : List.of("", "/per-object", "/detailed?family=queue_metrics&family=mirror_metrics")) {
-                promtool(get(cluster.metricsUrl(1) + form), "check", "metrics");
+                checkMetrics(get(cluster.metricsUrl(1) + form));
             }
         }
         String admin = get(cluster.adminUrl() + "/metrics");
         assertThat(admin)
                 .contains("jvm_memory_used_bytes", "http_server_requests_seconds_count")
                 .doesNotContain("checked");
-        promtool(admin, "check", "metrics");
-    }
-
-    @Test
-    void promtoolAcceptsTheRulesAndSeesThemFire() throws Exception {
-        promtool("", "check", "rules", RULES.toString());
-        promtool(
-                "",
-                "test",
-                "rules",
-                Cluster.HOME
-                        .resolve("system-tests/src/test/resources/alerts-test.yml")
-                        .toString());
+        checkMetrics(admin);
     }
 
     @Test
@@ -179,18 +165,11 @@ class MetricsIT {
         return response.body();
     }
 
-    private static void promtool(String input, String... words) throws Exception {
-        Requirement.needs("promtool, of the package prometheus,", PROMTOOL, "--version");
+    private static void checkMetrics(String text) throws Exception {
         // This gauge has RabbitMQ's name, whose suffix promtool keeps for histograms.
-        String checked =
-                input.replace("rabbitmq_unreachable_cluster_peers_count", "rabbitmq_unreachable_cluster_peers");
-        Path file = Files.writeString(Files.createTempFile(cluster.directory(), "promtool", ".txt"), checked);
-        Process process = new ProcessBuilder(
-                        Stream.concat(Stream.of(PROMTOOL), Stream.of(words)).toList())
-                .redirectInput(file.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
+        Promtool.run(
+                text.replace("rabbitmq_unreachable_cluster_peers_count", "rabbitmq_unreachable_cluster_peers"),
+                "check",
+                "metrics");
     }
 }
