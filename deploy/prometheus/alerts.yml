@@ -125,7 +125,7 @@ groups:
 
       - alert: LeveretNoMajority
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="no_majority"}) > 0
+          max by (namespace, job, cause) (leveret_problems{kind="no_majority"}) > 0 unless on (namespace, job) leveret_node_paused == 0
         for: 30s
         labels: {severity: critical, problem: no_majority}
         annotations:
@@ -252,7 +252,7 @@ groups:
 
       - alert: LeveretQueuesLeaderless
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_down"}) > 0
+          max by (namespace, job, cause) (leveret_problems{kind="queue_down",cause!="no_majority"}) > 0
           or on (namespace, job) max by (namespace, job) (leveret_cluster_queues_leaderless) > 0
         for: 1m
         labels: {severity: critical, problem: queue_down}
@@ -264,7 +264,7 @@ groups:
 
       - alert: LeveretQueuesBlocked
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_blocked"}) > 0
+          max by (namespace, job, cause) (leveret_problems{kind="queue_blocked",cause!="no_majority"}) > 0
         for: 1m
         labels: {severity: critical, problem: queue_blocked}
         annotations:
@@ -275,7 +275,7 @@ groups:
 
       - alert: LeveretQueuesIncomplete
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_incomplete"}) > 0
+          max by (namespace, job, cause) (leveret_problems{kind="queue_incomplete",cause!="no_majority"}) > 0
           or on (namespace, job) max by (namespace, job) (leveret_cluster_queues_incomplete) > 0
         for: 1m
         labels: {severity: critical, problem: queue_incomplete}
@@ -288,7 +288,7 @@ groups:
       - alert: LeveretReplicasFaulty
         expr: >-
           leveret_replicas_faulty > 0
-          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="replica_faulty"}) > 0
+          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="replica_faulty",cause!="no_majority"}) > 0
         for: 2m
         labels: {severity: critical, problem: replica_faulty}
         annotations:
@@ -299,7 +299,7 @@ groups:
 
       - alert: LeveretQueuesAtRisk
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_at_risk"}) > 0
+          max by (namespace, job, cause) (leveret_problems{kind="queue_at_risk",cause!="no_majority"}) > 0
         for: 5m
         labels: {severity: warning, problem: queue_at_risk}
         annotations:
@@ -310,7 +310,7 @@ groups:
 
       - alert: LeveretMirrorsOutOfSync
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="mirrors_not_synchronised"}) > 0
+          max by (namespace, job, cause) (leveret_problems{kind="mirrors_not_synchronised",cause!="no_majority"}) > 0
           or on (namespace, job) leveret_queue_mirrors - leveret_queue_mirrors_in_sync > 0
         for: 30m
         labels: {severity: warning, problem: mirrors_not_synchronised}
@@ -334,15 +334,26 @@ groups:
 
       - alert: LeveretMessagesLost
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="messages_lost"}) > 0
+          max by (namespace, job, cause) (leveret_problems{kind="messages_lost",severity!="info"}) > 0
           or on (namespace, job) count by (namespace, job) (increase(leveret_messages_discarded_total{reason=~"queue_lost|corrupt"}[15m]) > 0 unless on (job, instance) leveret_problems_unknown_nodes)
+        for: 0m
+        labels: {severity: warning, problem: messages_lost}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues have lost messages"
+          description: >-
+            Remove the cause, publish the messages again, and acknowledge the loss.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
+
+      - alert: LeveretMessagesLost
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="messages_lost",severity="critical"}) > 0
         for: 0m
         labels: {severity: critical, problem: messages_lost}
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues have lost messages"
           description: >-
-            Publish the messages again, and then acknowledge the loss.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Remove the cause, publish the messages again, and acknowledge the loss.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
 
       - alert: LeveretLargeDiscard
         expr: >-
@@ -350,33 +361,10 @@ groups:
         for: 0m
         labels: {severity: critical, problem: large_discard}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} queues or exchanges have discarded many messages"
+          summary: "{{ $labels.job }}: {{ $value }} queues or exchanges have discarded a large number of messages"
           description: >-
-            Change the responsible setting, or set a dead-letter exchange. Then acknowledge the discards.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
-
-      - alert: LeveretDeadLettersBlocked
-        expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="dead_letters_blocked",severity!="info"}) > 0
-          or on (namespace, job) sum by (namespace, job) (leveret_queues_diagnosed{kind="dead_letters_blocked"} unless on (job, instance) leveret_problems_unknown_nodes) > 0
-        for: 5m
-        labels: {severity: warning, problem: dead_letters_blocked}
-        annotations:
-          summary: "{{ $labels.job }}: The dead letters of {{ $value }} queues are blocked"
-          description: >-
-            Create the dead-letter target, or make room in it.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
-
-      - alert: LeveretDeadLettersBlocked
-        expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="dead_letters_blocked",severity="critical"}) > 0
-        for: 5m
-        labels: {severity: critical, problem: dead_letters_blocked}
-        annotations:
-          summary: "{{ $labels.job }}: The dead letters of {{ $value }} queues are blocked"
-          description: >-
-            Create the dead-letter target, or make room in it.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Remove the cause, publish the messages again, and acknowledge the loss.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
 
       - alert: LeveretNoConsumer
         expr: >-
@@ -387,8 +375,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues have no consumer"
           description: >-
-            Start the consumers.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Start a consumer, or delete the queue if it is no longer needed.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretNoConsumer
         expr: >-
@@ -398,8 +386,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues have no consumer"
           description: >-
-            Start the consumers.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Start a consumer, or delete the queue if it is no longer needed.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretStuckConsumer
         expr: >-
@@ -410,8 +398,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues have a stuck consumer"
           description: >-
-            Restart the client, or close its connection.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Unless the client is still working, restart it or close its connection, which requeues its messages.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretStuckConsumer
         expr: >-
@@ -421,8 +409,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues have a stuck consumer"
           description: >-
-            Restart the client, or close its connection.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Unless the client is still working, restart it or close its connection, which requeues its messages.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretRedeliveryLoop
         expr: >-
@@ -433,8 +421,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues keep redelivering a message"
           description: >-
-            Set delivery-limit and a dead-letter exchange, or fix the consumer.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Fix the consumer, or end the loop with a delivery-limit and a dead-letter queue.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretRedeliveryLoop
         expr: >-
@@ -444,8 +432,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues keep redelivering a message"
           description: >-
-            Set delivery-limit and a dead-letter exchange, or fix the consumer.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Fix the consumer, or end the loop with a delivery-limit and a dead-letter queue.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretQueuesGrowing
         expr: >-
@@ -456,8 +444,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues keep growing"
           description: >-
-            Add consumers, or slow the publishers down.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Address the named cause, add consumers, or publish less.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretQueuesGrowing
         expr: >-
@@ -467,20 +455,20 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues keep growing"
           description: >-
-            Add consumers, or slow the publishers down.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Address the named cause, add consumers, or publish less.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
-      - alert: LeveretQueuesPaused
+      - alert: LeveretDeadLettersBlocked
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_paused"}) > 0
-          or on (namespace, job) sum by (namespace, job) (leveret_queue_paused unless on (job, instance) leveret_problems_unknown_nodes) > 0
-        for: 60m
-        labels: {severity: warning, problem: queue_paused}
+          max by (namespace, job, cause) (leveret_problems{kind="dead_letters_blocked"}) > 0
+          or on (namespace, job) sum by (namespace, job) (leveret_queues_diagnosed{kind="dead_letters_blocked"} unless on (job, instance) leveret_problems_unknown_nodes) > 0
+        for: 5m
+        labels: {severity: warning, problem: dead_letters_blocked}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} queues are paused"
+          summary: "{{ $labels.job }}: The dead letters of {{ $value }} queues are blocked"
           description: >-
-            Resume them before they fill the disk.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Declare and bind the dead-letter target, or make room in it. The dead letters then leave by themselves.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretMessagesDiscarded
         expr: >-
@@ -491,8 +479,8 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues keep discarding messages"
           description: >-
-            Change the responsible setting, or set a dead-letter exchange.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Add or fix consumers, change the named setting, or keep the messages in a dead-letter queue.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
 
       - alert: LeveretUnroutableDropped
         expr: >-
@@ -503,8 +491,31 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} exchanges keep dropping unroutable messages"
           description: >-
-            Add the missing binding, or an alternate exchange.
-            "leveretctl problems" has the evidence. See docs/reference/diagnoses.md.
+            Look up the dropped routing keys, and add the missing binding or correct the publisher.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
+
+      - alert: LeveretQueuesFull
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="queue_full"}) > 0
+        for: 5m
+        labels: {severity: warning, problem: queue_full}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues are full and refuse publishes"
+          description: >-
+            Add consumers, or raise the named limit. Publishers must send the refused messages again.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
+
+      - alert: LeveretQueuesPaused
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="queue_paused"}) > 0
+          or on (namespace, job) sum by (namespace, job) (leveret_queue_paused unless on (job, instance) leveret_problems_unknown_nodes) > 0
+        for: 60m
+        labels: {severity: warning, problem: queue_paused}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues are paused"
+          description: >-
+            Resume the deliveries, or pause them again with an end time.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretReplicationLinkDown
         expr: >-
