@@ -24,6 +24,8 @@ public final class NamedThreadFactory implements ThreadFactory {
     static Thread newDaemonThread(String name, Runnable task) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
+        // Otherwise a thread that a request starts inherits the loader of Tomcat, which reports it as a leak.
+        thread.setContextClassLoader(NamedThreadFactory.class.getClassLoader());
         return thread;
     }
 }
