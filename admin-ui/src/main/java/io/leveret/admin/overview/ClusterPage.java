@@ -68,6 +68,8 @@ class ClusterPage {
         List<QueueGroup> allGroups = queueList.groups();
         List<QueueSafety> groups = frame.assessSafety(allGroups);
         model.addAttribute("rebalanceHint", RebalanceHint.of(frame, allGroups));
+        model.addAttribute("losses", LossRow.all(groups, frame.cluster()));
+        model.addAttribute("survivors", LossRow.describeSurvivors(groups, frame.cluster()));
         List<PlacementRow> placements = PlacementRow.of(groups, nodes, clock);
         model.addAttribute(
                 "placements", placements.stream().limit(MAX_PLACEMENT_ROWS).toList());
