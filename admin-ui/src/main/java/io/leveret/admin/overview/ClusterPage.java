@@ -3,13 +3,13 @@ package io.leveret.admin.overview;
 import io.leveret.admin.cluster.BrokerCommands;
 import io.leveret.admin.cluster.BrokerQueries;
 import io.leveret.admin.cluster.BrokerRefusedException;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.RequiresTag;
 import io.leveret.admin.web.chart.CurrentValues;
 import io.leveret.admin.web.chart.ObjectCharts;
-import io.leveret.admin.web.page.AlarmBanners;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.ListedQueue;
 import io.leveret.admin.web.page.Page;
@@ -21,10 +21,13 @@ import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.NodeOperations;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.Tag;
-import io.leveret.model.control.QueueGroup;
 import io.leveret.model.control.QueueMoves;
 import io.leveret.model.control.RebalancePlan;
 import io.leveret.model.control.WhatIf;
+import io.leveret.model.problem.AffectedObject;
+import io.leveret.model.problem.ObjectType;
+import io.leveret.model.problem.Problem;
+import io.leveret.model.problem.ProblemSeverity;
 import io.leveret.model.view.MetricHistoryView;
 import io.leveret.model.view.NamedView;
 import io.leveret.model.view.NodeView;
@@ -53,21 +56,27 @@ class ClusterPage {
     private final BrokerCommands commands;
     private final QueueList queueList;
     private final Clock clock;
+    private final ClusterClock clusterClock;
 
-    ClusterPage(BrokerQueries queries, BrokerCommands commands, QueueList queueList, Clock clock) {
+    ClusterPage(
+            BrokerQueries queries,
+            BrokerCommands commands,
+            QueueList queueList,
+            Clock clock,
+            ClusterClock clusterClock) {
         this.queries = queries;
         this.commands = commands;
         this.queueList = queueList;
         this.clock = clock;
+        this.clusterClock = clusterClock;
     }
 
     @GetMapping("/cluster")
     @RequiresTag(Tag.MONITORING)
     String cluster(@ModelAttribute("frame") PageFrame frame, HttpServletRequest request, Model model) {
         List<NodeView> nodes = queries.get(NodeOperations.LIST.at());
-        List<QueueGroup> allGroups = queueList.groups();
-        List<QueueSafety> groups = frame.assessSafety(allGroups);
-        model.addAttribute("rebalanceHint", RebalanceHint.of(frame, allGroups));
+        List<QueueSafety> groups = frame.assessSafety(queueList.groups());
+        addProblems(object -> object.vhost() == null, frame, model);
         model.addAttribute("losses", LossRow.all(groups, frame.cluster()));
         model.addAttribute("survivors", LossRow.describeSurvivors(groups, frame.cluster()));
         List<PlacementRow> placements = PlacementRow.of(groups, nodes, clock);
@@ -232,18 +241,25 @@ class ClusterPage {
         NodeView node = queries.get(NodeOperations.GET.at(name));
         model.addAttribute("row", new NodeRow(node));
         model.addAttribute("one", node);
-        model.addAttribute("dead", node.isRunning() ? List.of() : downNotices(name, frame));
-        model.addAttribute("alarms", AlarmBanners.ofNode(node, frame.cluster()));
+        // The name of a link consists of those of its two nodes.
+        addProblems(
+                object -> object.hasType(ObjectType.CLUSTER)
+                        ? object.level() != ProblemSeverity.INFO
+                        : object.vhost() == null
+                                && List.of(object.name().split(" ")).contains(name),
+                frame,
+                model);
         model.addAttribute("detail", new NodeDetail(node));
         model.addAttribute(
                 "past", ObjectCharts.of(queries, frame, MetricHistoryView.Kind.NODE, "", name, CurrentValues.of(node)));
         return "node/page";
     }
 
-    private List<DownNodeNotice> downNotices(String name, PageFrame frame) {
-        List<QueueSafety> queues = frame.assessSafety(queueList.groups());
-        return DownNodeNotice.all(frame.cluster(), queues, clock).stream()
-                .filter(notice -> notice.name().equals(name))
-                .toList();
+    private void addProblems(Predicate<AffectedObject> isRelated, PageFrame frame, Model model) {
+        Stream<Problem> related = frame.problems().list().problems().stream()
+                .filter(problem -> Stream.concat(Stream.of(problem), problem.symptoms().stream())
+                        .flatMap(each -> each.objects().stream())
+                        .anyMatch(isRelated));
+        model.addAttribute("problems", ProblemRow.all(related, frame, clusterClock.instant()));
     }
 }

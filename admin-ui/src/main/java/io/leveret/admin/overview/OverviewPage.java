@@ -1,64 +1,60 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.QueueList;
 import io.leveret.admin.history.History;
 import io.leveret.admin.safety.QueueSafety;
-import io.leveret.admin.web.page.AlarmBanners;
-import io.leveret.admin.web.page.DiagnosisCache;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
-import io.leveret.admin.web.page.SilenceRow;
+import io.leveret.admin.web.page.ProblemCache;
+import io.leveret.admin.web.page.ProblemSummary;
 import io.leveret.admin.web.text.Formats;
-import io.leveret.model.api.BridgeOperations;
 import io.leveret.model.api.ClusterOperations;
-import io.leveret.model.control.DiagnosisQuery;
-import io.leveret.model.control.QueueGroup;
 import io.leveret.model.definition.QueueKind;
-import io.leveret.model.view.DiagnosisList;
+import io.leveret.model.problem.Problem;
+import io.leveret.model.problem.ProblemSeverity;
 import io.leveret.model.view.ListenerView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView;
 import io.leveret.model.view.Verdict;
 import jakarta.servlet.http.HttpServletRequest;
-import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
 import org.springframework.web.bind.annotation.RequestParam;
 
-/** Serves the home page, with the problems of the queues, totals, charts and nodes. */
+/** Serves the home page, with the list of problems, totals, charts and nodes. */
 @Page
 class OverviewPage {
     private static final int MAX_RECENT_CHANGES = 6;
-    private static final int MAX_LISTED_DISCARDS = 1_000;
 
     private final BrokerQueries queries;
     private final History history;
     private final Charts charts;
     private final QueueList queueList;
-    private final DiagnosisCache diagnoses;
-    private final Clock clock;
+    private final ProblemCache problems;
+    private final ClusterClock clock;
 
     OverviewPage(
             BrokerQueries queries,
             History history,
             Charts charts,
             QueueList queueList,
-            DiagnosisCache diagnoses,
-            Clock clock) {
+            ProblemCache problems,
+            ClusterClock clock) {
         this.queries = queries;
         this.history = history;
         this.charts = charts;
         this.queueList = queueList;
-        this.diagnoses = diagnoses;
+        this.problems = problems;
         this.clock = clock;
     }
 
@@ -76,17 +72,12 @@ class OverviewPage {
             Model model) {
         OverviewView overview = queries.get(ClusterOperations.OVERVIEW.at().allowCached());
         ClusterState cluster = frame.cluster();
-        List<QueueGroup> allGroups = queueList.groups();
-        List<QueueSafety> queues = frame.assessSafety(allGroups);
-        model.addAttribute("rebalanceHint", RebalanceHint.of(frame, allGroups));
-        model.addAttribute("alarms", AlarmBanners.of(cluster));
-        model.addAttribute("dead", DownNodeNotice.all(cluster, queues, clock));
-        model.addAttribute("setAside", frame.isMonitoring() ? SetAsideNotice.all(cluster) : List.of());
-        model.addAttribute("bridges", frame.isMonitoring() ? bridgeNotices() : List.of());
-        model.addAttribute("safety", SafetyPanel.of(queues, cluster));
-        model.addAttribute("diagnoses", DiagnosisPanel.of(diagnoses.of(frame), cluster));
-        model.addAttribute("discards", DiscardPanel.of(diagnoses.of(frame), DiagnosisCache.MAX_QUEUES));
-        model.addAttribute("silenceCount", SilenceRow.all(queries, frame).size());
+        List<QueueSafety> queues = frame.assessSafety(queueList.groups());
+        ProblemSummary summary = problems.of(frame);
+        Stream<Problem> notes = summary.list().problems().stream().filter(each -> each.level() == ProblemSeverity.INFO);
+        model.addAttribute("summary", summary);
+        model.addAttribute("problems", ProblemRow.all(summary.serious().stream(), frame, clock.instant()));
+        model.addAttribute("notes", ProblemRow.all(notes, frame, clock.instant()));
         model.addAttribute("nodes", cluster.nodes().stream().map(NodeRow::new).toList());
         model.addAttribute("totals", totals(overview, queues));
         model.addAttribute("ports", ports(overview.listeners(), request));
@@ -95,20 +86,6 @@ class OverviewPage {
         model.addAttribute("spans", Charts.spans(frame));
         model.addAttribute("charts", charts.of(span, frame, overview));
         return "overview/page";
-    }
-
-    @GetMapping("/discards")
-    String discards(@ModelAttribute("frame") PageFrame frame, Model model) {
-        Set<String> vhosts = frame.vhosts().stream().filter(frame::shows).collect(Collectors.toSet());
-        DiagnosisList list = queueList.diagnoses(new DiagnosisQuery(vhosts, MAX_LISTED_DISCARDS));
-        model.addAttribute("discards", DiscardPanel.of(list, MAX_LISTED_DISCARDS));
-        model.addAttribute("gap", DiagnosisCache.describeGap(list, frame.cluster()));
-        return "overview/discards";
-    }
-
-    /** Returns warnings about shovels, federation links and migrations. Nodes of earlier releases report none. */
-    private List<BridgeNotice> bridgeNotices() {
-        return BridgeNotice.all(queries.find(BridgeOperations.SUMMARIES.at()).orElse(List.of()));
     }
 
     private static List<Total> totals(OverviewView overview, List<QueueSafety> queues) {

@@ -8,7 +8,6 @@ import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.ColumnSelection;
-import io.leveret.admin.web.page.DiagnosisCache;
 import io.leveret.admin.web.page.ListedQueue;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
@@ -74,14 +73,11 @@ class QueuePages {
 
     private final BrokerCommands commands;
     private final QueueList queueList;
-    private final DiagnosisCache diagnosisCache;
     private final ClusterClock clock;
 
-    QueuePages(BrokerCommands commands, QueueList queueList, DiagnosisCache diagnosisCache, ClusterClock clock) {
-
+    QueuePages(BrokerCommands commands, QueueList queueList, ClusterClock clock) {
         this.commands = commands;
         this.queueList = queueList;
-        this.diagnosisCache = diagnosisCache;
         this.clock = clock;
     }
 
@@ -115,7 +111,6 @@ class QueuePages {
                         .filter(NodeView::isRunning)
                         .map(NodeView::name)
                         .toList());
-        model.addAttribute("diagnosisGap", DiagnosisCache.describeGap(diagnosisCache.of(frame), frame.cluster()));
         model.addAttribute("editor", QueueHints.EDITOR);
         model.addAttribute("columns", columns);
         return "queue/list";

@@ -44,13 +44,12 @@ public final class PageFrame {
         this.missingNodes = missingNodes;
     }
 
-    /** The cluster state for the top bar and footer, with the alarm titles and the vhosts the user may select. */
+    /** The cluster state for the top bar and footer, with the problems and the vhosts the user may select. */
     record StatusBar(
             String clusterName,
             ClusterState cluster,
-            HealthSummary health,
+            ProblemSummary problems,
             @Nullable PassiveNotice passive,
-            List<String> alarms,
             List<String> vhosts,
             String answeredBy,
             String version) {}
@@ -78,16 +77,17 @@ public final class PageFrame {
         return bar().cluster();
     }
 
-    public HealthSummary health() {
-        return bar().health();
+    /** Returns the problems of all vhosts that the user may see, whichever is selected. */
+    public ProblemSummary problems() {
+        return bar().problems();
+    }
+
+    public Pill health() {
+        return problems().pill(cluster());
     }
 
     public @Nullable PassiveNotice passive() {
         return bar().passive();
-    }
-
-    public List<String> alarms() {
-        return bar().alarms();
     }
 
     /** Names the nodes that are down or did not respond to a query for this page. Empty if there are none. */

@@ -6,26 +6,19 @@ import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.cluster.ClusterCache;
 import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.cluster.NodeMonitor;
-import io.leveret.admin.cluster.QueueList;
-import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.StandbyOperations;
 import io.leveret.model.api.VhostOperations;
 import io.leveret.model.control.MissingNodes;
-import io.leveret.model.control.QueueGroup;
 import io.leveret.model.view.OverviewView;
 import io.leveret.model.view.StandbyView;
-import io.leveret.model.view.Verdict;
 import io.leveret.model.view.VhostView;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpSession;
 import java.time.Clock;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.ControllerAdvice;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -42,23 +35,15 @@ class PageFrameAdvice implements ClusterCache {
     private static final String REFRESH_PARAMETER = "every";
 
     private final BrokerQueries queries;
-    private final QueueList queueList;
     private final NodeMonitor nodeMonitor;
-    private final DiagnosisCache diagnoses;
+    private final ProblemCache problems;
     private final Clock clock;
-    private final AtomicReference<@Nullable VerdictCache> verdictCache = new AtomicReference<>();
     private @Nullable Health cachedHealth;
 
-    PageFrameAdvice(
-            BrokerQueries queries,
-            QueueList queueList,
-            NodeMonitor nodeMonitor,
-            DiagnosisCache diagnoses,
-            Clock clock) {
+    PageFrameAdvice(BrokerQueries queries, NodeMonitor nodeMonitor, ProblemCache problems, Clock clock) {
         this.queries = queries;
-        this.queueList = queueList;
         this.nodeMonitor = nodeMonitor;
-        this.diagnoses = diagnoses;
+        this.problems = problems;
         this.clock = clock;
     }
 
@@ -68,10 +53,6 @@ class PageFrameAdvice implements ClusterCache {
             ClusterState nodes,
             List<String> vhosts,
             List<StandbyView> replicated) {}
-
-    /** The number of queues per vhost and safety rating, with the inputs that it was computed from. */
-    private record VerdictCache(
-            List<QueueGroup> queues, ClusterState nodes, Map<String, Map<Verdict, Long>> verdicts) {}
 
     /** Creates the model for the page layout. A POST usually redirects, so it loads the cluster state lazily. */
     @ModelAttribute("frame")
@@ -98,12 +79,8 @@ class PageFrameAdvice implements ClusterCache {
         return new PageFrame.StatusBar(
                 health.overview().clusterName(),
                 health.nodes(),
-                HealthSummary.of(
-                        health.nodes(), visibleVerdicts(health.nodes(), user), diagnoses.of(vhosts, health.nodes())),
+                problems.of(ProblemCache.query(user, ""), health.nodes()),
                 PassiveNotice.of(health.replicated(), health.vhosts(), user::maySee),
-                AlarmBanners.of(health.nodes()).stream()
-                        .map(AlarmBanners.Banner::title)
-                        .toList(),
                 vhosts,
                 health.overview().node(),
                 health.overview().productVersion());
@@ -149,32 +126,5 @@ class PageFrameAdvice implements ClusterCache {
     @Override
     public synchronized void clear() {
         cachedHealth = null;
-    }
-
-    @SuppressWarnings("ReferenceEquality") // the lists are compared by identity, which is cheap
-    private Map<String, Map<Verdict, Long>> verdictsByVhost(ClusterState nodes) {
-        List<QueueGroup> queues = queueList.groups();
-        VerdictCache cached = verdictCache.get();
-        if (cached == null || cached.queues() != queues || cached.nodes() != nodes) {
-            cached = new VerdictCache(
-                    queues,
-                    nodes,
-                    queues.stream()
-                            .collect(Collectors.groupingBy(
-                                    queue -> queue.example().vhost(),
-                                    Collectors.groupingBy(
-                                            queue ->
-                                                    QueueSafety.of(queue, nodes).verdict(),
-                                            Collectors.summingLong(QueueGroup::size)))));
-            verdictCache.set(cached);
-        }
-        return cached.verdicts();
-    }
-
-    private Map<Verdict, Long> visibleVerdicts(ClusterState nodes, SignedInUser user) {
-        return verdictsByVhost(nodes).entrySet().stream()
-                .filter(vhost -> user.maySee(vhost.getKey()))
-                .flatMap(vhost -> vhost.getValue().entrySet().stream())
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, Long::sum));
     }
 }

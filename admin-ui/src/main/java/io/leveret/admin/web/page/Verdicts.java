@@ -1,13 +1,11 @@
 package io.leveret.admin.web.page;
 
-import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.Verdict;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 
 /** The labels and colours for queue safety ratings, such as "Safe" or "At risk", shared by all pages. */
@@ -77,36 +75,5 @@ public final class Verdicts {
         }
         return (queues.stream().anyMatch(queue -> queue.missingMessages() == null) ? "at least " : "about ")
                 + Formats.count(known, "older message") + " only on " + nodes;
-    }
-
-    /** Returns a label for the cluster's most severe condition, given the number of queues per safety rating. */
-    public static Pill summary(ClusterState cluster, Map<Verdict, Long> counts) {
-        if (!cluster.hasMajority()) {
-            return Pill.of("bad", "paused, no majority");
-        }
-        long unsafe = 0;
-        for (Verdict verdict : Verdict.values()) {
-            long count = counts.getOrDefault(verdict, 0L);
-            if (count > 0 && verdict.isOutage()) {
-                return Pill.of(
-                        "bad",
-                        Formats.count(count, "queue") + " "
-                                + (verdict == Verdict.PAUSED ? "on a paused node" : verdict.word()));
-            }
-            unsafe += verdict.isFine() ? 0 : count;
-        }
-        if (!cluster.alarmed().isEmpty()) {
-            return Pill.of("bad", "publishers blocked");
-        }
-        if (!cluster.brokenLinks().isEmpty()) {
-            return Pill.of("bad", "network partition");
-        }
-        if (counts.containsKey(Verdict.UNKNOWN)) {
-            return Pill.of("warn", "safety unknown");
-        }
-        if (unsafe > 0) {
-            return Pill.of("warn", Formats.count(unsafe, "queue") + " not safe");
-        }
-        return Pill.of(cluster.isHealthy() ? "ok" : "warn", "no queue at risk");
     }
 }

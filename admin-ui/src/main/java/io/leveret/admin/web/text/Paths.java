@@ -31,6 +31,11 @@ public final class Paths {
         return "/silences?in=" + encode(vhost) + "&name=" + encode(name) + "&kind=" + encode(kind);
     }
 
+    /** Returns the URL of the policy form, filled in with retries for a queue. */
+    public static String addRetries(String vhost, String queue) {
+        return "/policies?in=" + encode(vhost) + "&retry=" + encode(queue) + "#edit";
+    }
+
     public static String vhost(String name) {
         return isValidSegment(name) ? "/vhosts/" + encode(name) : "/vhost?name=" + encode(name);
     }

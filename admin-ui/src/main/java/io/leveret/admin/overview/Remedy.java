@@ -1,0 +1,88 @@
+package io.leveret.admin.overview;
+
+import io.leveret.admin.web.page.PageFrame;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.admin.web.text.Paths;
+import io.leveret.model.problem.AffectedObject;
+import io.leveret.model.problem.ObjectType;
+import io.leveret.model.problem.ProblemKind;
+import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.MessageOutcome;
+import io.leveret.model.view.SilenceKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A link or button that resolves a problem. It is offered only to users whose tags allow it.
+ *
+ * @param fields the fields that a button posts to {@code path}; empty for a link
+ */
+public record Remedy(String label, String path, Map<String, String> fields) {
+    /** Returns the remedies that apply to all objects of a kind together. */
+    static List<Remedy> forKind(@Nullable ProblemKind kind, PageFrame frame) {
+        if (kind == ProblemKind.QUEUE_NOT_MIRRORED && frame.isPolicymaker()) {
+            return List.of(link("Add a policy", "/policies#edit"));
+        } else if (kind == null || !frame.isAdministrator()) {
+            return List.of();
+        }
+        return switch (kind) {
+            case MIRRORS_NOT_SYNCHRONISED ->
+                List.of(new Remedy("Synchronise now", "/synchronise", Map.of("in", frame.vhost())));
+            case LEADERS_UNBALANCED ->
+                List.of(new Remedy("Rebalance leaders…", "/cluster", Map.of("do", "rebalance", "leaders_only", "on")));
+            case NODE_DRAINED -> List.of(link("Revive…", "/maintenance"));
+            default -> List.of();
+        };
+    }
+
+    static List<Remedy> forObject(@Nullable ProblemKind kind, AffectedObject object, PageFrame frame) {
+        String vhost = object.vhost();
+        if (kind == null || vhost == null) {
+            return List.of();
+        }
+        String name = Formats.exchange(object.name());
+        boolean isExchange = object.hasType(ObjectType.EXCHANGE);
+        boolean exists = isExchange || object.hasType(ObjectType.QUEUE);
+        String page = ProblemLinks.toObject(kind, object, frame);
+        List<Remedy> remedies = new ArrayList<>();
+        switch (kind) {
+            case QUEUE_PAUSED ->
+                remedies.add(new Remedy("Resume deliveries", "/queue/resume", Map.of("in", vhost, "name", name)));
+            case STUCK_CONSUMER -> remedies.add(link("Find the consumer", page + "#consumers"));
+            case UNROUTABLE -> remedies.add(link("Bindings", Paths.exchange(vhost, name)));
+            case REDELIVERY_LOOP -> {
+                if (frame.isPolicymaker()) {
+                    remedies.add(link("Add retries", Paths.addRetries(vhost, name)));
+                }
+            }
+            case BRIDGE_DOWN, BRIDGE_BLOCKED -> {
+                if (page != null) {
+                    remedies.add(link("Repair it", page));
+                }
+            }
+            default -> {}
+        }
+        DiagnosisKind silence = kind.silence();
+        if (silence != null && exists) {
+            remedies.add(link("This is expected", Paths.silence(vhost, name, silenceWord(silence, object))));
+        }
+        return remedies;
+    }
+
+    /** Narrows a silence of discards to their reason, so that it does not hide later losses of another kind. */
+    private static String silenceWord(DiagnosisKind silence, AffectedObject object) {
+        if (object.hasType(ObjectType.EXCHANGE)) {
+            return DiagnosisKind.UNROUTABLE.word();
+        }
+        MessageOutcome reason = object.reason() == null ? null : MessageOutcome.of(object.reason());
+        return silence == DiagnosisKind.DISCARDING && reason != null
+                ? SilenceKind.of(reason).word()
+                : silence.word();
+    }
+
+    private static Remedy link(String label, String path) {
+        return new Remedy(label, path, Map.of());
+    }
+}
