@@ -40,7 +40,7 @@ public record ProblemRow(Problem problem, PageFrame frame, Instant now) {
         return problem.objects().stream()
                 .map(object -> new Item(
                         object,
-                        Formats.exchange(object.name()),
+                        object.name().isEmpty() ? Formats.DEFAULT_EXCHANGE : object.name(),
                         ProblemLinks.toObject(kind(), object, frame),
                         Remedy.forObject(kind(), object, frame)))
                 .toList();

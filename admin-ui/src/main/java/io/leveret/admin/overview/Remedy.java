@@ -7,7 +7,7 @@ import io.leveret.model.problem.AffectedObject;
 import io.leveret.model.problem.ObjectType;
 import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.view.DiagnosisKind;
-import io.leveret.model.view.MessageOutcome;
+import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.SilenceKind;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,7 @@ public record Remedy(String label, String path, Map<String, String> fields) {
         if (kind == null || vhost == null) {
             return List.of();
         }
-        String name = Formats.exchange(object.name());
+        String name = object.name().isEmpty() ? Formats.DEFAULT_EXCHANGE : object.name();
         boolean isExchange = object.hasType(ObjectType.EXCHANGE);
         boolean exists = isExchange || object.hasType(ObjectType.QUEUE);
         String page = ProblemLinks.toObject(kind, object, frame);
@@ -52,6 +52,11 @@ public record Remedy(String label, String path, Map<String, String> fields) {
                 remedies.add(new Remedy("Resume deliveries", "/queue/resume", Map.of("in", vhost, "name", name)));
             case STUCK_CONSUMER -> remedies.add(link("Find the consumer", page + "#consumers"));
             case UNROUTABLE -> remedies.add(link("Bindings", Paths.exchange(vhost, name)));
+            case QUEUE_AT_RISK -> {
+                if (SafetyReason.NOT_SYNCHRONISED.word().equals(object.reason())) {
+                    remedies.add(link("Synchronise…", page + "#copies"));
+                }
+            }
             case REDELIVERY_LOOP -> {
                 if (frame.isPolicymaker()) {
                     remedies.add(link("Add retries", Paths.addRetries(vhost, name)));
@@ -76,10 +81,8 @@ public record Remedy(String label, String path, Map<String, String> fields) {
         if (object.hasType(ObjectType.EXCHANGE)) {
             return DiagnosisKind.UNROUTABLE.word();
         }
-        MessageOutcome reason = object.reason() == null ? null : MessageOutcome.of(object.reason());
-        return silence == DiagnosisKind.DISCARDING && reason != null
-                ? SilenceKind.of(reason).word()
-                : silence.word();
+        SilenceKind narrow = SilenceKind.parse(silence.word() + ":" + object.reason());
+        return narrow == null ? silence.word() : narrow.word();
     }
 
     private static Remedy link(String label, String path) {

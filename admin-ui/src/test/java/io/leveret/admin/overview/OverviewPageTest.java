@@ -30,14 +30,6 @@ class OverviewPageTest extends AdminTest {
     }
 
     @Test
-    void anAlarmBelowTheWatermarkNamesTheHeap() throws Exception {
-        ObjectNode over = node(Samples.N2).put("mem_alarm", true).put("mem_limit", 100_000_000L);
-        NODE.shows("/nodes", List.of(node(Samples.N1).put("mem_alarm", true), over));
-
-        assertThat(overview()).containsSubsequence("The heap is full", "145 MB used, limit 100 MB");
-    }
-
-    @Test
     void httpIsThePortOfTheAdmin() throws Exception {
         ObjectNode overview = (ObjectNode) Json.toTree(Samples.overview());
         overview.set("listeners", Json.toTree(List.of(new ListenerView(Samples.N1, "http", "::", 15681))));

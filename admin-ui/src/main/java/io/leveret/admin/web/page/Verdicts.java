@@ -3,6 +3,7 @@ package io.leveret.admin.web.page;
 import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.text.Formats;
+import io.leveret.model.problem.SafetyAdvice;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.Verdict;
 import java.util.List;
@@ -34,34 +35,7 @@ public final class Verdicts {
 
     /** Returns a phrase that completes "3 queues have" or "This queue has". */
     public static String finding(SafetyReason reason, List<QueueSafety> queues) {
-        return switch (reason) {
-            case NO_LEADER -> "no leader";
-            case LEADER_BROKEN -> "a broken leader";
-            case NO_MAJORITY -> "stopped, because the cluster has no majority";
-            case LEADER_PAUSED -> "a leader on a paused node";
-            case TOO_FEW_IN_SYNC -> "too few in-sync replicas, so publishes are nacked";
-            case ALARM -> "stopped taking publishes, because of an alarm";
-            case LEADER_UNREACHABLE -> "a leader that the clients of another node cannot reach";
-            case MESSAGES_AWAY -> describeMissing(queues);
-            case MIRRORS_AWAY -> "no working mirror";
-            case NOT_SYNCHRONISED -> "no synchronised mirror";
-            case SYNCING -> "no mirror in sync yet";
-            case MIRROR_SILENT -> "a mirror on a node that does not respond";
-            case LINK_BROKEN ->
-                "a mirror in sync, but a failover may be impossible while a link between nodes is broken";
-            case NODE_SILENT -> "no verdict, because a node does not respond";
-            case NOT_REPORTED -> "no verdict, because the node that responded runs an earlier release";
-            case NO_SPARE_NODE -> "a mirror in sync, but the loss of one more node would pause the cluster";
-            case NO_SPARE_COPY -> "a mirror in sync, but with one replica less publishes would be nacked";
-            case ONE_ZONE -> "all synchronised copies in one zone";
-            case MAJORITY_IN_ZONE -> "a mirror in sync, but the loss of one zone would pause the cluster";
-            case QUORUM_IN_ZONE -> "a mirror in sync, but after the loss of one zone publishes would be nacked";
-            case NO_POLICY -> "no mirroring policy";
-            case NO_MIRROR -> "settings for mirroring that give no mirror";
-            case ONE_NODE -> "no second node for a mirror";
-            case TEMPORARY -> "no need of a mirror: exclusive and reply queues end with their clients";
-            case MIRRORED -> "a mirror in sync";
-        };
+        return reason == SafetyReason.MESSAGES_AWAY ? describeMissing(queues) : SafetyAdvice.finding(reason);
     }
 
     /** Returns a phrase such as "about 120 older messages only on rabbit1@localhost". */

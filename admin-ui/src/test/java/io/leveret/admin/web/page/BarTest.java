@@ -3,10 +3,10 @@ package io.leveret.admin.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.FakeNode;
-import io.leveret.admin.fixture.PageClient;
+import io.leveret.admin.fixture.Problems;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.fixture.WithoutBrowserTest;
-import io.leveret.admin.web.text.Json;
+import io.leveret.model.problem.ProblemKind;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -14,15 +14,14 @@ import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.node.ObjectNode;
 
 /** Tests the bar and the alarms above every page. */
 class BarTest extends WithoutBrowserTest {
     @Test
     void everyPageShowsAlarms() throws Exception {
         logIn("guest", "pw");
-        NODE.shows("/nodes", List.of(Samples.alarmed(Samples.N1)));
-        // The state of the nodes in the bar is cached for a moment.
+        Problems.show(NODE, Problems.problem(ProblemKind.MEMORY_ALARM, 1, Problems.node("rabbit1")));
+        // The list of problems is cached for a moment.
         Awaitility.await()
                 .atMost(Duration.ofSeconds(30))
                 .untilAsserted(() ->
@@ -60,13 +59,5 @@ class BarTest extends WithoutBrowserTest {
                 .header("Leveret-Fragment", "health")
                 .build());
         assertThat(pill.body()).startsWith("<a").contains("nodes · ").doesNotContain("<html");
-    }
-
-    @Test
-    void theBarCountsOnlyQueuesThatTheUserMaySee() throws Exception {
-        ObjectNode hidden = ((ObjectNode) Json.toTree(Samples.queues().get(2))).put("vhost", "v1");
-        NODE.shows("/queues", List.of(Samples.queues().get(2), hidden));
-        assertThat(PageClient.loggedIn(port, "guest").get("/exchanges").body()).contains("2 queues not safe");
-        assertThat(PageClient.loggedIn(port, "mgt").get("/exchanges").body()).contains("1 queue not safe");
     }
 }

@@ -3,8 +3,12 @@ package io.leveret.admin.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.FakeNode;
+import io.leveret.admin.fixture.Problems;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.problem.AffectedObject;
+import io.leveret.model.problem.Problem;
+import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.ReplicaView;
 import java.io.IOException;
@@ -137,6 +141,7 @@ class BrowserTest extends BrowserFixture {
 
     @Test
     void aLeaderIsQuieterThanAnOutage() {
+        Problems.show(NODE, Problems.problem(ProblemKind.QUEUE_DOWN, 1, Problems.queue("plain", null)));
         NODE.shows(
                 "/nodes",
                 List.of(
@@ -302,6 +307,27 @@ class BrowserTest extends BrowserFixture {
         NODE.on("GET /users/guest/rights", request -> FakeNode.refused(503, "unavailable", "stopped"));
         await().until(ExpectedConditions.presenceOfElementLocated(By.cssSelector(".stale #health.bad")));
         assertThat(browser.findElement(By.id("health")).getText()).contains("out of date");
+    }
+
+    @Test
+    void aRefreshKeepsTheDetailsOfAProblemOpen() throws IOException {
+        Problem cause = Problems.problem(ProblemKind.NODE_DOWN, 1, Problems.node(Samples.N1));
+        AffectedObject queue = Problems.queue("a.long.name.".repeat(20), null);
+        Problems.show(NODE, Problems.causing(cause, Problems.problem(ProblemKind.QUEUE_PAUSED, 8, queue, queue)));
+        clearCaches();
+        browser.get(url("/"));
+        browser.findElements(By.cssSelector("#problems summary")).forEach(WebElement::click);
+        assertThat(accessibilityViolations()).isEqualTo("");
+        onAPhone(() -> assertThat(browser.executeScript("return document.documentElement.scrollWidth"))
+                .isEqualTo(390L));
+
+        browser.get(url("/?frame=1&every=5"));
+        await().until(any -> {
+            browser.findElement(By.cssSelector("[data-kind=queue_paused] summary")).click();
+            return true;
+        });
+        Problems.show(NODE, Problems.causing(cause, Problems.problem(ProblemKind.QUEUE_PAUSED, 9, queue, queue)));
+        await().until(ExpectedConditions.textToBePresentInElementLocated(By.id("problems"), "The worst 2 of 9"));
     }
 
     @Test

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.PageClient;
+import io.leveret.admin.fixture.Problems;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.web.text.Json;
+import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.DiagnosisKind;
 import io.leveret.model.view.MetricHistoryView;
@@ -79,42 +81,12 @@ class CalmPagesTest extends AdminTest {
     }
 
     @Test
-    void theOverviewAndTheHeaderShowTheDiagnosesThatTheUserMaySee() throws Exception {
-        showProblems();
-
-        assertThat(page("mgt", "/"))
-                .containsSubsequence(
-                        "2 queues need attention",
-                        "id=\"diagnoses\"",
-                        ">y.stuck<",
-                        ">&lt;b&gt;mailer",
-                        ">x.slow<",
-                        "id=\"totals\"")
-                .doesNotContain("z.hidden");
-        assertThat(page("/?frame=1&shown=v1"))
-                .contains("3 queues need attention", ">z.hidden<")
-                .doesNotContain("y.stuck");
-    }
-
-    @Test
-    void thePagesSayWhichNodesGaveNoDiagnoses() throws Exception {
-        NODE.on("POST /queue-list/diagnoses", request -> FakeNode.refused(404, "Object Not Found", "Not Found"));
-
-        assertThat(List.of(page("/"), page("/queues?diagnosis=any")))
-                .allMatch(page -> page.contains("No diagnoses from rabbit1, rabbit2, rabbit3"));
-        NODE.on("POST /queue-list/diagnoses", request -> FakeNode.refused(500, "internal", "failed"));
-        assertThat(page("/")).contains("No diagnoses from rabbit1, rabbit2, rabbit3");
-        assertThat(page("/exchanges")).contains("diagnoses incomplete");
-    }
-
-    @Test
     void healthyQueuesHaveNoStatusColumnButATypeAndATrend() throws Exception {
         NODE.shows("/queues", List.of(queue("a", 9).set("messages_details", Json.toTree(new Rate(-12)))));
 
         assertThat(page("/queues"))
                 .contains(">classic<", ">rabbit1</span> +1", ">↓ 12<")
                 .doesNotContain("class=\"status\"", "class=\"copy");
-        assertThat(page("/")).doesNotContain("id=\"diagnoses\"", "attention");
         assertThat(page("/cluster"))
                 .containsSubsequence("id=\"what-if\"", "id=\"node-rows\"", "id=\"matrix\"")
                 .doesNotContain("Nothing to do", "Next step");
@@ -210,12 +182,11 @@ class CalmPagesTest extends AdminTest {
 
     @Test
     void theHeaderShowsADrainedNodeAndTheTabs() throws Exception {
-        ObjectNode drained = ((ObjectNode) Json.toTree(Samples.node(Samples.N2, true))).put("being_drained", true);
-        NODE.shows("/nodes", List.of(Samples.node(Samples.N1, true), drained, Samples.node(Samples.N3, true)));
+        Problems.show(NODE, Problems.problem(ProblemKind.NODE_DRAINED, 1, Problems.node("rabbit2")));
         NODE.shows("/queues", List.of(queue("a", 0)));
 
         assertThat(page("/exchanges"))
-                .containsPattern("pill warn\"[^>]*>3 of 3 nodes · rabbit2 drained<")
+                .containsPattern("pill busy\"[^>]*>3 of 3 nodes · rabbit2 is in maintenance mode<")
                 .containsSubsequence("class=\"tabs\"", ">Cluster</a>", ">Timeline</a>", ">Admin</a>", "</nav>");
         assertThat(page("mgt", "/exchanges")).contains(">Timeline</a>").doesNotContain(">Cluster</a>");
     }

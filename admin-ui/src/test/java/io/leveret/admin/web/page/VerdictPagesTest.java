@@ -2,23 +2,24 @@ package io.leveret.admin.web.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.admin.fixture.FakeCluster;
 import io.leveret.admin.fixture.FakeNode;
+import io.leveret.admin.fixture.Problems;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.fixture.WithoutBrowserTest;
 import io.leveret.model.control.SyncRequest;
+import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.ReplicationView;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.SafetyView;
-import io.leveret.model.view.SetAsideView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that all pages give the same verdicts, and where the overview puts them. */
+/** Tests that all pages give the same verdicts. */
 class VerdictPagesTest extends WithoutBrowserTest {
     @Test
     void theListStatesASharedRiskOnceAndShowsPolicies() throws Exception {
@@ -33,7 +34,6 @@ class VerdictPagesTest extends WithoutBrowserTest {
                 .contains("8 queues on this page have", ">Policy</th>", ">limits</a>")
                 .doesNotContain("class=\"risk\"");
         assertThat(get("/queues?name=a").body()).contains("class=\"risk\"").doesNotContain("on this page have");
-        assertThat(get("/").body()).as("no mirror could take over").doesNotContain("are uneven");
     }
 
     @Test
@@ -41,6 +41,7 @@ class VerdictPagesTest extends WithoutBrowserTest {
         String override = Character.toString(0x202e);
         NODE.shows(
                 "/queues", List.of(Samples.queue("a" + override + "b", 0, List.of(Samples.leader(Samples.N1)), null)));
+        Problems.show(NODE, Problems.problem(ProblemKind.GROWING, 2, Problems.queue("a" + override + "b", null)));
         logIn("guest", "pw");
         for (String path : List.of("/", "/queues", "/cluster")) {
             assertThat(get(path).body())
@@ -51,22 +52,8 @@ class VerdictPagesTest extends WithoutBrowserTest {
     }
 
     @Test
-    void theOverviewSaysWhenOneMoreFailureWouldStopTheCluster() throws Exception {
-        NODE.shows(
-                "/nodes",
-                List.of(
-                        Samples.node(Samples.N1, true),
-                        Samples.node(Samples.N2, false),
-                        Samples.node(Samples.N3, true)));
-        logIn("guest", "pw");
-        assertThat(get("/").body())
-                .contains(
-                        "One more failure stops the cluster: it needs 2 of its 3 members",
-                        "<code>leveretctl forget_cluster_node rabbit2@localhost</code>");
-    }
-
-    @Test
     void withoutAMajorityNoPageSaysSafe() throws Exception {
+        NODE.off("POST " + FakeCluster.PROBLEMS);
         NODE.shows(
                 "/nodes",
                 List.of(
@@ -75,22 +62,21 @@ class VerdictPagesTest extends WithoutBrowserTest {
                         Samples.node(Samples.N3, true)));
         NODE.shows("/nodes/rabbit1%40localhost", Samples.node(Samples.N1, false));
         logIn("guest", "pw");
-        for (String path : List.of("/", "/queues", "/queues/%2F/orders.new", "/cluster")) {
+        for (String path : List.of("/queues", "/queues/%2F/orders.new", "/cluster")) {
             assertThat(get(path).body())
                     .as(path)
-                    .contains("1 of 3 nodes · paused, no majority")
+                    .contains("1 of 3 nodes · The cluster has no majority")
                     .containsPattern("pill bad\"[^>]*>Node paused<")
                     .contains("Start rabbit1@localhost and rabbit2@localhost.")
                     .doesNotContain(">Safe<", "Nothing to do", "One more failure");
         }
-        assertThat(get("/").body()).containsSubsequence("id=\"safety\"", "id=\"totals\"");
-        assertThat(get("/nodes/rabbit1@localhost").body())
-                .contains("rabbit1@localhost is down since", "Without it, 1 queue has no leader")
-                .contains("bin/leveret start rabbit1");
+        assertThat(get("/").body()).containsSubsequence("no_majority", "node_down", "id=\"totals\"");
+        assertThat(get("/nodes/rabbit1@localhost").body()).contains("2 nodes are down");
     }
 
     @Test
     void aBrokenLinkIsShownOnEveryPageAndHidesTheForecasts() throws Exception {
+        NODE.off("POST " + FakeCluster.PROBLEMS);
         NODE.shows(
                 "/nodes",
                 List.of(
@@ -99,56 +85,11 @@ class VerdictPagesTest extends WithoutBrowserTest {
                         Samples.partitioned(Samples.N3, Samples.N1)));
         logIn("guest", "pw");
         for (String path : List.of("/", "/queues", "/cluster")) {
-            assertThat(get(path).body()).as(path).contains("rabbit1 and rabbit3 cannot reach each other");
+            assertThat(get(path).body()).as(path).contains("rabbit1@localhost and rabbit3@localhost cannot reach");
         }
-        assertThat(get("/").body())
-                .contains(">link broken<", ">network partition<", "Repair the network between them")
+        assertThat(get("/cluster").body())
+                .contains(">link broken<", "Repair the network between")
                 .doesNotContain("all queues keep serving");
-    }
-
-    @Test
-    void queuesWithoutAPolicyAreOneLineAfterTheFigures() throws Exception {
-        NODE.shows(
-                "/queues",
-                Stream.of("a", "b", "c", "d")
-                        .map(name -> Samples.queue(name, 0, List.of(Samples.leader(Samples.N1)), null))
-                        .toList());
-        logIn("guest", "pw");
-        assertThat(get("/").body())
-                .containsSubsequence(
-                        "id=\"totals\"",
-                        "/queues?reason=no_policy",
-                        "4 queues have no mirroring policy",
-                        "Mirror them");
-    }
-
-    @Test
-    void theOverviewNamesSetAsideMessagesToThoseWhoSeeAllQueues() throws Exception {
-        List<SetAsideView> entries = new ArrayList<>();
-        entries.add(new SetAsideView("id0", null, null, 1, 1, "", "the metadata was deleted"));
-        for (int i = 1; i < 12; i++) {
-            entries.add(new SetAsideView("id" + i, "hidden", "<b>q" + i, 1000, 1, "", "a reset"));
-        }
-        NODE.shows(
-                "/nodes",
-                List.of(
-                        Samples.node(Samples.N1, true),
-                        Samples.settingAside(Samples.N2, entries),
-                        Samples.settingAside(Samples.N3, List.of())));
-        logIn("mon", "pw");
-        assertThat(get("/").body())
-                .containsOnlyOnce("has set aside")
-                .containsSubsequence(
-                        "rabbit2@localhost has set aside 11,001 messages of 12 queues",
-                        "1 message of an unknown queue",
-                        "the metadata was deleted",
-                        "1,000 messages of queue &#39;&lt;b&gt;q1&#39; in virtual host &#39;hidden&#39;",
-                        "id9",
-                        "2 more queues",
-                        "leveretctl -n rabbit2@localhost restore_set_aside ID",
-                        "leveretctl -n rabbit2@localhost discard_set_aside ID");
-        logIn("pol", "pw");
-        assertThat(get("/").body()).contains("id=\"totals\"").doesNotContain("set aside", "q1&#39;");
     }
 
     @Test
@@ -163,11 +104,8 @@ class VerdictPagesTest extends WithoutBrowserTest {
                 Samples.queues().get(0), new ReplicationView(4, true, 1, List.of(Samples.N2), told, List.of(leader)));
         NODE.shows("/queues", List.of(queue)).shows("/queues/%2F/orders.new", queue);
         logIn("guest", "pw");
-        for (String path : List.of("/", "/queues/%2F/orders.new")) {
-            assertThat(get(path).body())
-                    .as(path)
-                    .contains(">Blocked<", "about 120 older messages only on rabbit2@localhost", "keep its disk");
-        }
+        assertThat(get("/queues/%2F/orders.new").body())
+                .contains(">Blocked<", "about 120 older messages only on rabbit2@localhost", "keep its disk");
         assertThat(get("/queues?reason=messages_away").body()).contains(">orders.new<");
     }
 
@@ -201,7 +139,7 @@ class VerdictPagesTest extends WithoutBrowserTest {
         assertThat(post("/synchronise", Map.of("_csrf", token(get("/").body()))).statusCode())
                 .isEqualTo(403);
         logIn("guest", "pw");
-        assertThat(get("/").body()).contains("Synchronise now");
+        assertThat(get("/policies").body()).contains("Synchronise now");
         String next =
                 page(post("/synchronise", Map.of("_csrf", token(get("/").body()), "in", "/", "policy", "ha-all")));
         assertThat(NODE.changes())
@@ -226,7 +164,7 @@ class VerdictPagesTest extends WithoutBrowserTest {
                 "/queues",
                 List.of(Samples.queue("q", 0, List.of(Samples.leader("rabbit@a"), Samples.syncing("rabbit@b")), "ha")));
         logIn("guest", "pw");
-        assertThat(get("/").body()).contains("If rabbit@c is lost", "Memory alarm on rabbit@b:");
+        assertThat(get("/cluster").body()).contains("If rabbit@c is lost");
         assertThat(get("/queues").body()).contains("rabbit@a leads 1", ">rabbit@a</span>", ">rabbit@b syncing");
         assertThat(get("/cluster").body()).contains("<th scope=\"col\">rabbit@c</th>");
     }
