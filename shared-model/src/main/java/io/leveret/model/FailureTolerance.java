@@ -27,11 +27,15 @@ public record FailureTolerance(int voters, int serving, List<String> down) {
                 + " members, and " + String.join(", ", down) + (down.size() == 1 ? " is" : " are") + " down.";
     }
 
+    /** Whether the cluster would still have no spare node after the members that are down were forgotten. */
+    public boolean needsNewNode() {
+        return serving <= Majority.of(voters - down.size());
+    }
+
     /** Says how to restore the tolerance. The {@link #commands} complete the last sentence. */
     public String advice() {
-        boolean needsNewNode = serving <= Majority.of(voters - down.size());
         return (down.size() == 1 ? "Start it. If it is" : "Start them. If they are") + " permanently lost, "
-                + (needsNewNode ? "add a node and run:" : "run:");
+                + (needsNewNode() ? "add a node and run:" : "run:");
     }
 
     public List<String> commands() {

@@ -198,7 +198,7 @@ final class BrokerComponents {
         listeners = new ControlAdapters.NodeListeners(config, clients.listeners());
         controlExecutor = loops.next();
         definitions = connectDefinitions();
-        problems = new ProblemCollector(clusterView(newPeerClient()), clock);
+        problems = new ProblemCollector(clusterView(newPeerClient()), leaders, timeline, clock);
     }
 
     private void shareHeap() {

@@ -27,7 +27,7 @@ public enum ProblemKind {
     NO_MAJORITY(define(CRITICAL, CLUSTER)
             .title("The cluster has no majority and is paused")
             .nextStep("Start the nodes that are down, or repair the network between them.")
-            .manual("operating/partitions.md")
+            .manual("operating/recovery.md#force_boot-run-without-a-majority")
             .alert("LeveretNoMajority", ofSeconds(30))),
     NODE_DOWN(define(WARNING, NODE)
             .title("{name} is down", "{count} nodes are down")
@@ -47,7 +47,7 @@ public enum ProblemKind {
     LINK_BROKEN(define(CRITICAL, LINK)
             .title("{name} cannot reach each other", "{count} pairs of nodes cannot reach each other")
             .nextStep("Repair the network between the nodes.")
-            .manual("operating/partitions.md")
+            .manual("operating/partitions.md#partial-partitions")
             .alert("LeveretLinkBroken", ofMinutes(1))),
     MEMORY_ALARM(define(CRITICAL, NODE)
             .title("Memory alarm on {name}: publishers are blocked", "Memory alarm on {count} nodes: publishers are blocked")
@@ -73,24 +73,24 @@ public enum ProblemKind {
     CLOCK_SKEW(define(WARNING, CLUSTER)
             .title("The clocks of the nodes differ")
             .nextStep("Synchronise the clocks, for example with NTP.")
-            .manual("operating/clustering.md")
+            .manual("operating/monitoring.md#clock-skew")
             .alert("LeveretClockSkew", ofMinutes(5))),
 
     // The safety of queues
     QUEUE_DOWN(define(CRITICAL, QUEUE)
             .title("Queue {name} is down", "{count} queues are down")
             .nextStep("Start the nodes that led them.")
-            .manual("operating/recovery.md")
+            .manual("operating/mirroring.md#availability-or-safety")
             .alert("LeveretQueuesLeaderless", ofMinutes(1))),
     QUEUE_BLOCKED(define(CRITICAL, QUEUE)
-            .title("Queue {name} refuses publishes", "{count} queues refuse publishes")
+            .title("Queue {name} is blocked", "{count} queues are blocked")
             .nextStep("Synchronise or add mirrors, or lower ha-min-in-sync.")
-            .manual("operating/recovery.md")
+            .manual("operating/mirroring.md#availability-or-safety")
             .alert("LeveretQueuesBlocked", ofMinutes(1))),
     QUEUE_INCOMPLETE(define(CRITICAL, QUEUE)
             .title("Queue {name} may lack older messages", "{count} queues may lack older messages")
             .nextStep("Start the nodes that have the messages, and keep their disks.")
-            .manual("operating/recovery.md")
+            .manual("operating/mirroring.md#incomplete-queues")
             .alert("LeveretQueuesIncomplete", ofMinutes(1))),
     REPLICA_FAULTY(define(CRITICAL, QUEUE)
             .title("Queue {name} has a faulty replica", "{count} queues have a faulty replica")
@@ -98,14 +98,15 @@ public enum ProblemKind {
             .manual("operating/alarms.md")
             .alert("LeveretReplicasFaulty", ofMinutes(2))),
     QUEUE_AT_RISK(define(WARNING, QUEUE)
-            .title("Queue {name} would not survive another failure", "{count} queues would not survive another failure")
+            .title("Queue {name} is at risk", "{count} queues are at risk")
             .nextStep("Stop no node until each queue has a mirror in sync that can take over.")
-            .manual("operating/recovery.md")
+            .manual("operating/mirroring.md#safety-verdicts")
+            .orLower()
             .alert("LeveretQueuesAtRisk", ofMinutes(5))),
     MIRRORS_NOT_SYNCHRONISED(define(WARNING, QUEUE)
             .title("Queue {name} has a mirror that is not synchronised", "{count} queues have mirrors that are not synchronised")
             .nextStep("Synchronise them, or set ha-sync-mode to automatic.")
-            .manual("operating/recovery.md")
+            .manual("operating/mirroring.md#synchronisation")
             .alert("LeveretMirrorsOutOfSync", ofMinutes(30))),
     MESSAGES_SET_ASIDE(define(WARNING, NODE)
             .title("{name} has set messages aside", "{count} nodes have set messages aside")
@@ -216,11 +217,11 @@ public enum ProblemKind {
     NODE_DRAINED(define(INFO, NODE)
             .title("{name} is in maintenance mode", "{count} nodes are in maintenance mode")
             .nextStep("Revive each node when its maintenance is done.")
-            .manual("operating/clustering.md")),
+            .manual("operating/maintenance.md#drain-and-revive")),
     MIRRORS_SYNCING(define(INFO, QUEUE)
             .title("Queue {name} is synchronising a mirror", "{count} queues are synchronising mirrors")
             .nextStep("Stop no node until the mirrors are in sync.")
-            .manual("operating/recovery.md")),
+            .manual("operating/mirroring.md#synchronisation")),
     RECENT_DISCARDS(define(INFO, QUEUE)
             .title("{name} has discarded or refused messages", "{count} queues or exchanges have discarded or refused messages")
             .nextStep("If this was intended, acknowledge it. The note ends an hour after the last discard.")
@@ -233,15 +234,15 @@ public enum ProblemKind {
     QUEUE_NOT_MIRRORED(define(INFO, QUEUE)
             .title("Queue {name} has no mirror", "{count} queues have no mirror")
             .nextStep("Mirror them with a policy that has ha-mode. If a queue has a policy, add it there.")
-            .manual("operating/clustering.md")),
+            .manual("operating/mirroring.md")),
     NO_SPARE_NODE(define(INFO, CLUSTER)
             .title("The loss of one node would pause the cluster")
             .nextStep("Add a third node or a witness.")
-            .manual("operating/clustering.md")),
+            .manual("operating/clustering.md#two-nodes-and-a-witness")),
     LEADERS_UNBALANCED(define(INFO, CLUSTER)
             .title("The leaders of the queues are unevenly spread")
             .nextStep("Rebalance them.")
-            .manual("operating/clustering.md")
+            .manual("operating/maintenance.md#rebalance-queues")
             .visibleTo(Tag.ADMINISTRATOR));
 
     /** The shipped Prometheus rule of a kind, which fires once the problem has lasted for {@code delay}. */

@@ -10,6 +10,7 @@ import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.placement.PlacementPlanner;
 import io.leveret.node.cluster.placement.PlannedLoads;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -89,12 +90,41 @@ public record QueueCondition(
     }
 
     boolean isTemporary() {
-        return !isMirrored()
-                && TemporaryQueues.includes(
-                        definition.isExclusive(),
-                        definition.isDurable(),
-                        definition.isAutoDelete(),
-                        definition.arguments());
+        return !isMirrored() && endsWithClients();
+    }
+
+    /** Whether the queue is declared to last only as long as its clients, even if a policy mirrors it. */
+    public boolean endsWithClients() {
+        return TemporaryQueues.includes(
+                definition.isExclusive(), definition.isDurable(), definition.isAutoDelete(), definition.arguments());
+    }
+
+    /** Returns a key that is equal for queues of one image that differ only in their identity, and so are equally safe. */
+    public Object shape() {
+        List<Replica> replicas = placement.replicas().stream()
+                .map(replica -> new Replica(
+                        replica.node(),
+                        0,
+                        replica.leftAt(),
+                        replica.isInSync(),
+                        replica.isHolder(),
+                        replica.isEligible(),
+                        replica.isAbandoned(),
+                        replica.isRedundant()))
+                .toList();
+        return Arrays.asList(
+                replicas,
+                placement.leader(),
+                placement.isOpened(),
+                placement.isStopped(),
+                placement.lossyEpoch(),
+                policy.definition(),
+                mirroring(),
+                definition.type(),
+                definition.isDurable(),
+                definition.isExclusive(),
+                definition.isAutoDelete(),
+                endsWithClients());
     }
 
     int liveInSyncCount() {

@@ -60,7 +60,8 @@ public final class QueueSafetyClassifier {
         return SafetyView.of(reason(queue, leader, worst), effects, needsSync(queue, leader));
     }
 
-    private static boolean needsSync(QueueCondition queue, LeaderState leader) {
+    /** Whether a mirror will lack older messages until an operator synchronises it. */
+    public static boolean needsSync(QueueCondition queue, LeaderState leader) {
         return queue.hasUnsynchronisedMirror()
                 && (leader == LeaderState.NOT_SYNCHRONISING
                         || (leader == LeaderState.SERVING && !queue.isSyncAutomatic()));

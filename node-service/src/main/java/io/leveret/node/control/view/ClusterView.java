@@ -287,7 +287,7 @@ public final class ClusterView {
     }
 
     /** Sends a read-only request. Completes with null unless the response has status 200. */
-    <T> CompletableFuture<@Nullable T> query(
+    public <T> CompletableFuture<@Nullable T> query(
             NodeName node, String method, String path, byte[] body, Function<byte[], T> parser) {
         return new PeerQueries(store, peerLinks, peers)
                 .send(node, method, path, body)
@@ -332,6 +332,11 @@ public final class ClusterView {
         }
     }
 
+    /** Requests a report without statistics, which says whether the node is paused and which of its links are broken. */
+    public CompletableFuture<@Nullable NodeReport> fetchStatus(NodeName node) {
+        return fetchReport(node, Set.of(), Selection.ALL);
+    }
+
     private CompletableFuture<@Nullable NodeReport> fetchReport(NodeName node, Set<Part> parts, Selection selection) {
         String query = "?parts="
                 + parts.stream()
@@ -357,7 +362,7 @@ public final class ClusterView {
     }
 
     /** Waits for the responses and returns them in order, with null for each request that failed or timed out. */
-    static <T> List<@Nullable T> awaitResponses(List<CompletableFuture<@Nullable T>> futures, long timeoutMillis) {
+    public static <T> List<@Nullable T> awaitResponses(List<CompletableFuture<@Nullable T>> futures, long timeoutMillis) {
         List<@Nullable T> responses = new ArrayList<>();
         try {
             CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))

@@ -252,14 +252,7 @@ public final class QueueViews {
                 classifier()
                         .classify(
                                 queue,
-                                switch (state) {
-                                    case "down" -> LeaderState.BROKEN;
-                                    case "syncing" -> LeaderState.SYNCHRONISING;
-                                    default ->
-                                        hasLaggingMirror(placement, progress)
-                                                ? LeaderState.NOT_SYNCHRONISING
-                                                : LeaderState.SERVING;
-                                }),
+                                state.equals("down") ? LeaderState.BROKEN : SyncProgress.leaderState(placement, progress)),
                 replicas);
     }
 
@@ -277,12 +270,6 @@ public final class QueueViews {
         }
         ConnectivityReader reader = new ConnectivityReader(cluster, image);
         return nodeReports.isEmpty() ? reader.read() : reader.fromReports(nodeReports);
-    }
-
-    private static boolean hasLaggingMirror(QueuePlacement placement, Map<NodeName, MirrorProgress> progress) {
-        return progress.entrySet().stream()
-                .anyMatch(entry -> !placement.isInSync(entry.getKey())
-                        && Objects.requireNonNullElse(entry.getValue().behind(), 0L) > 0);
     }
 
     private ReplicaView replica(

@@ -7,6 +7,7 @@ import io.leveret.model.api.PeerOperations;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
+import io.leveret.node.cluster.safety.QueueSafetyClassifier.LeaderState;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.control.spi.LocalLeaders.MirrorProgress;
@@ -17,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Collects the progress of out-of-sync mirrors. Queries only the leaders that have such a mirror. */
 public final class SyncProgress {
     /** Maximum number of queues for which one node reports mirror progress. Further queues are shown without it. */
-    private static final int MAX_QUEUES = 2_000;
+    public static final int MAX_QUEUES = 2_000;
 
     private SyncProgress() {}
 
@@ -50,7 +52,7 @@ public final class SyncProgress {
                 .forEach(response ->
                         response.forEach(element -> add(byQueue, Json.convert(element, QueueProgress.class))));
         if (isLocalLeader) {
-            local(cluster, image, selection).forEach(queue -> add(byQueue, queue));
+            byQueue.putAll(localByQueue(cluster, image, selection));
         }
         return byQueue;
     }
@@ -73,8 +75,20 @@ public final class SyncProgress {
         return false;
     }
 
+    /** Returns the state of a working leader, given the progress of its mirrors. */
+    public static LeaderState leaderState(QueuePlacement placement, Map<NodeName, MirrorProgress> progress) {
+        if (progress.values().stream().anyMatch(mirror -> mirror.sync() != null && !mirror.isPaused())) {
+            return LeaderState.SYNCHRONISING;
+        }
+        boolean hasLaggingMirror = progress.entrySet().stream()
+                .anyMatch(entry -> !placement.isInSync(entry.getKey())
+                        && Objects.requireNonNullElse(entry.getValue().behind(), 0L) > 0);
+        return hasLaggingMirror ? LeaderState.NOT_SYNCHRONISING : LeaderState.SERVING;
+    }
+
     /** Returns the progress of the mirrors of the queues that this node leads. */
-    public static List<QueueProgress> local(ClusterView cluster, ClusterImage image, Selection selection) {
+    public static Map<QueueName, Map<NodeName, MirrorProgress>> localByQueue(
+            ClusterView cluster, ClusterImage image, Selection selection) {
         NodeName self = cluster.store().localNode();
         Map<QueueName, CompletionStage<Map<NodeName, MirrorProgress>>> pending = new LinkedHashMap<>();
         for (QueuePlacement placement : selection.placementsIn(image)) {
@@ -82,10 +96,17 @@ public final class SyncProgress {
                 pending.put(placement.queue(), cluster.localMirrorProgress(placement.queue()));
             }
         }
+        Map<QueueName, Map<NodeName, MirrorProgress>> byQueue = new LinkedHashMap<>();
+        pending.forEach((queue, progress) -> byQueue.put(queue, Await.result(progress)));
+        return byQueue;
+    }
+
+    /** Like {@link #localByQueue}, in the form that nodes exchange. */
+    public static List<QueueProgress> local(ClusterView cluster, ClusterImage image, Selection selection) {
         List<QueueProgress> list = new ArrayList<>();
-        pending.forEach((queue, progress) -> {
+        localByQueue(cluster, image, selection).forEach((queue, progress) -> {
             Map<String, MirrorProgress> mirrors = new HashMap<>();
-            Await.result(progress).forEach((node, mirror) -> mirrors.put(node.value(), mirror));
+            progress.forEach((node, mirror) -> mirrors.put(node.value(), mirror));
             list.add(new QueueProgress(queue.vhost().value(), queue.value(), mirrors));
         });
         return list;

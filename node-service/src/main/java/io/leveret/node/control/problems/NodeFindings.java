@@ -1,0 +1,11 @@
+package io.leveret.node.control.problems;
+
+import java.util.List;
+
+/**
+ * One node's contribution to a list of problems.
+ *
+ * @param isComplete false if one of its sources has failed
+ * @param leaders the state of the queues that it leads, unless they are serving and all their mirrors are in sync
+ */
+record NodeFindings(boolean isComplete, List<FindingGroup> groups, List<LeaderReport> leaders) {}
