@@ -80,9 +80,8 @@ class ExchangePages {
             return ExchangeDeletionPage.link(exchange.vhost(), exchange.name());
         }
 
-        public String policyLink() {
-            String policy = exchange.policy();
-            return policy == null ? "/policies" : Paths.editPolicy("policies", exchange.vhost(), policy);
+        public String policyLink(String policy) {
+            return Paths.editPolicy("policies", exchange.vhost(), policy);
         }
 
         /** Lists what distinguishes the exchange from a plain durable one. */
@@ -92,7 +91,7 @@ class ExchangePages {
                             exchange.isAutoDelete() ? "auto-delete" : "",
                             exchange.isInternal() ? "internal" : "",
                             exchange.arguments().containsKey("alternate-exchange") ? "alternate exchange" : "",
-                            exchange.policy() == null ? "" : "policy " + exchange.policy())
+                            exchange.policy() == null ? "" : "policy " + String.join(" + ", exchange.policies()))
                     .filter(feature -> !feature.isEmpty())
                     .collect(Collectors.joining(" · "));
         }

@@ -275,15 +275,15 @@ class PolicyPages {
     private String page(EditorState editor, PageFrame frame, HttpServletRequest request, Model model) {
         boolean isOperator = !editor.path().equals(POLICIES);
         List<PolicyUsage> usage = isOperator ? List.of() : queries.get(PolicyOperations.USAGE.at());
-        List<PolicyRow> rows = queries
-                .get(PolicyOperations.forPath(editor.path()).list.at())
-                .stream()
+        List<PolicyView> policies = queries.get(PolicyOperations.POLICIES.list.at());
+        List<PolicyView> listed = isOperator ? queries.get(PolicyOperations.forPath(editor.path()).list.at()) : policies;
+        List<PolicyRow> rows = listed.stream()
                 .filter(policy -> frame.shows(policy.vhost()))
                 .map(policy -> new PolicyRow(policy, usageOf(policy, usage), editor.path()))
                 .toList();
         model.addAttribute("path", editor.path());
         model.addAttribute("isOperator", isOperator);
-        model.addAttribute("pendingSync", PendingSync.of(frame.assessSafety(queueList.groups())));
+        model.addAttribute("pendingSync", PendingSync.of(frame.assessSafety(queueList.groups()), policies));
         model.addAttribute("list", TableList.of(rows, COLUMNS, request));
         model.addAttribute("form", editor.form());
         model.addAttribute(

@@ -33,6 +33,11 @@ public record PolicyRow(PolicyView policy, @Nullable PolicyUsage usage, String p
         return usage == null ? Formats.UNKNOWN : "applies to " + Formats.number(usage.applied());
     }
 
+    /** Returns the link to the queues that {@link #applied} counts, or null if there are none. */
+    public @Nullable String queuesLink() {
+        return usage == null || usage.applied() == 0 ? null : Paths.queuesWithPolicy(policy.vhost(), policy.name());
+    }
+
     public String matched() {
         return usage == null ? "" : "matches " + Formats.number(usage.matched());
     }

@@ -9,6 +9,7 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.model.control.QueueValues;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.DiagnosisKind;
+import io.leveret.model.view.QueueView;
 import io.leveret.model.view.Verdict;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  */
 record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
     private static final String DIAGNOSIS = "diagnosis";
+    private static final String POLICY = "policy";
 
     /** A link that filters the list. Its label ends with the number of matching queues. */
     record Link(Pill pill, String href, boolean isCurrent) {}
@@ -53,6 +55,10 @@ record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
                 .sorted()
                 .forEach(node -> addLink(
                         links, current, new Pill("", cluster.shortName(node) + " leads", node), "leader", node));
+        if (!query.value(POLICY).isEmpty()) {
+            String text = "Policy " + query.value(POLICY) + " " + Formats.number(count(query.parameters()));
+            links.add(new Link(Pill.of("", text), "?" + current, true));
+        }
         return links;
     }
 
@@ -98,8 +104,14 @@ record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
         if (parameters.containsKey("deliveries") && group.queue().pause() == null) {
             return false;
         }
+        String policy = parameters.getOrDefault(POLICY, "");
+        QueueView queue = group.queue();
+        if (!policy.isEmpty()
+                && !(queue.policies().contains(policy) && queue.vhost().equals(parameters.getOrDefault("in", queue.vhost())))) {
+            return false;
+        }
         // Internal queues are normally listed separately, but filters for problems include them, as they hold data.
-        if (Stream.of("safety", "reason", "leader", "mirror", DIAGNOSIS).noneMatch(parameters::containsKey)) {
+        if (Stream.of("safety", "reason", "leader", "mirror", DIAGNOSIS, POLICY).noneMatch(parameters::containsKey)) {
             return QueueKind.of(group.queue().name()).isInternal() == "internal".equals(parameters.get("kind"));
         }
         String safety = parameters.get("safety");

@@ -78,10 +78,8 @@ public record QueueRow(QueueSafety safety, InstantSource clock) {
         return Paths.queue(queue().vhost(), queue().name());
     }
 
-    /** Returns a link to edit the queue's policy, or an empty string if it has none. */
-    public String policyLink() {
-        String policy = queue().policy();
-        return policy == null ? "" : Paths.editPolicy("policies", queue().vhost(), policy);
+    public String policyLink(String policy) {
+        return Paths.editPolicy("policies", queue().vhost(), policy);
     }
 
     public String rowClass() {

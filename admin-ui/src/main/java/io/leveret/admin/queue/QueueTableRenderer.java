@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * HTML. Not thread-safe.
  */
 final class QueueTableRenderer {
+    private static final int MAX_NAMED_POLICIES = 2;
+
     private final HtmlBuilder html = new HtmlBuilder();
     private final ColumnSelection columns;
     private final boolean showVhosts;
@@ -178,10 +180,19 @@ final class QueueTableRenderer {
     }
 
     private void writePolicy(QueueRow row) {
-        openCell("Policy", "quiet");
-        String policy = row.queue().policy();
-        if (policy != null) {
-            html.element("a", policy, "class", "clip", "title", "policy " + policy, "href", row.policyLink());
+        List<String> policies = row.queue().policies();
+        openCell("Policy", "quiet nowrap");
+        int named = Math.min(policies.size(), MAX_NAMED_POLICIES);
+        for (int i = 0; i < named; i++) {
+            String policy = policies.get(i);
+            String title = (i == 0 ? "policy " : "inherited policy ") + policy;
+            html.text(i == 0 ? "" : " + ")
+                    .element("a", policy, "class", "clip", "title", title, "href", row.policyLink(policy));
+        }
+        if (named < policies.size()) {
+            String title = "inherited: " + String.join(", ", policies.subList(named, policies.size()));
+            html.text(" + ")
+                    .element("a", (policies.size() - named) + " more", "title", title, "href", row.link() + "#pol-h");
         }
         html.close();
     }

@@ -13,6 +13,7 @@ final class QueueWithoutStatistics {
             "auto_delete",
             "durable",
             "exclusive",
+            "inherited_policies",
             "leader",
             "members",
             "name",

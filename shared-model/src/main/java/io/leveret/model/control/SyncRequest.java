@@ -3,7 +3,7 @@ package io.leveret.model.control;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import org.jspecify.annotations.Nullable;
 
-/** Selects the queues whose mirrors to synchronise, by vhost and by effective policy. Null matches any. */
+/** Selects the queues whose mirrors to synchronise, by vhost and by their top or mirroring policy. Null matches any. */
 public record SyncRequest(@Nullable String vhost, @Nullable String policy) {
     public static final SyncRequest ALL = new SyncRequest(null, null);
 

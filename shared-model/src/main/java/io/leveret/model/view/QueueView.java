@@ -8,6 +8,7 @@ import io.leveret.model.definition.QueueType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * @param mirrors running mirrors, the oldest first; absent when no policy mirrors the queue
  * @param syncedMirrors the mirrors in the in-sync set; absent whenever {@code mirrors} is absent
  * @param recoverableMirrors mirrors that could become the leader, running or not; null when the queue is not mirrored
- * @param policy the name of the policy that applies, if any
+ * @param policy the name of the top policy that applies, if any
  * @param operatorPolicy the name of the operator policy that applies, if any
- * @param effectivePolicy the merged definitions of its policy and operator policy
+ * @param effectivePolicy the merged definitions of its policies and operator policy
  * @param exclusiveConsumerTag the tag of its exclusive consumer, if any
  * @param singleActiveConsumerTag the tag of its single active consumer, if any
  * @param headMessageTimestamp the timestamp property of its first message, by convention in seconds since the epoch
@@ -40,6 +41,7 @@ import org.jspecify.annotations.Nullable;
  * @param replication Leveret extension: the state of its replicas
  * @param pause the pause of its deliveries, if any
  * @param delayedRetry "disabled", or the settings, such as "all (min: 1000ms, max: 30000ms)"
+ * @param inheritedPolicies the other policies that apply, because {@code policy} inherits, from the top; absent if none do
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueueView(
@@ -84,8 +86,71 @@ public record QueueView(
         @JsonProperty("consumer_details") @Nullable List<ConsumerView> consumerDetails,
         @Nullable ReplicationView replication,
         @Nullable PauseView pause,
-        @JsonProperty("delayed_retry") @Nullable String delayedRetry)
+        @JsonProperty("delayed_retry") @Nullable String delayedRetry,
+        @JsonProperty("inherited_policies") @Nullable List<String> inheritedPolicies)
         implements Named {
+    /** Creates a view without the field that release 1.3.0 lacks. */
+    public QueueView(
+            String name,
+            String vhost,
+            String type,
+            boolean isDurable,
+            boolean isExclusive,
+            boolean isAutoDelete,
+            Map<String, Object> arguments,
+            @Nullable String leader,
+            @Nullable String state,
+            @Nullable List<String> mirrors,
+            @Nullable List<String> syncedMirrors,
+            @Nullable List<String> recoverableMirrors,
+            @Nullable String policy,
+            @Nullable String operatorPolicy,
+            @Nullable Map<String, Object> effectivePolicy,
+            @Nullable String exclusiveConsumerTag,
+            @Nullable String singleActiveConsumerTag,
+            @Nullable Long headMessageTimestamp,
+            @Nullable String idleSince,
+            @Nullable ConnectionReference exclusiveOwner,
+            @Nullable Long syncMessages,
+            @Nullable Map<String, Object> storage,
+            @JsonUnwrapped @Nullable QueueFigures figures,
+            @Nullable MessageStats messageStats,
+            @Nullable List<ConsumerView> consumerDetails,
+            @Nullable ReplicationView replication,
+            @Nullable PauseView pause,
+            @Nullable String delayedRetry) {
+        this(
+                name,
+                vhost,
+                type,
+                isDurable,
+                isExclusive,
+                isAutoDelete,
+                arguments,
+                leader,
+                state,
+                mirrors,
+                syncedMirrors,
+                recoverableMirrors,
+                policy,
+                operatorPolicy,
+                effectivePolicy,
+                exclusiveConsumerTag,
+                singleActiveConsumerTag,
+                headMessageTimestamp,
+                idleSince,
+                exclusiveOwner,
+                syncMessages,
+                storage,
+                figures,
+                messageStats,
+                consumerDetails,
+                replication,
+                pause,
+                delayedRetry,
+                null);
+    }
+
     /** Creates a view without the fields that release 1.1.0 lacks. */
     public QueueView(
             String name,
@@ -143,6 +208,14 @@ public record QueueView(
                 replication,
                 null,
                 null);
+    }
+
+    /** Returns the names of all policies that apply, from the top. */
+    public List<String> policies() {
+        return Stream.concat(
+                        Stream.ofNullable(policy),
+                        Stream.ofNullable(inheritedPolicies).flatMap(List::stream))
+                .toList();
     }
 
     /** Returns RabbitMQ's quorum queue fields. They are derived from the replicas, so they work for older nodes too. */

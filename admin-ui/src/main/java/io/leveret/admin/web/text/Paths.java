@@ -59,6 +59,11 @@ public final class Paths {
                 && name.chars().noneMatch(Character::isISOControl);
     }
 
+    /** Returns the URL of the list of the queues to which a policy applies, on top or inherited. */
+    public static String queuesWithPolicy(String vhost, String policy) {
+        return "/queues?in=" + encode(vhost) + "&policy=" + encode(policy);
+    }
+
     /** Returns the URL of the form that edits a policy. */
     public static String editPolicy(String path, String vhost, String name) {
         return "/" + path + "?in=" + encode(vhost) + "&edit=" + encode(name) + "#edit";

@@ -77,11 +77,12 @@ public final class ListingVerbs {
             "synchronised_mirror_pids",
             "synchronised_slave_pids",
             "type",
+            "inherited_policies",
             "operator_policy",
             "effective_policy_definition",
             "fault");
     private static final Set<String> EXCHANGE_COLUMNS =
-            Set.of("name", "type", "durable", "auto_delete", "internal", "arguments", "policy");
+            Set.of("name", "type", "durable", "auto_delete", "internal", "arguments", "policy", "inherited_policies");
     private static final List<String> BINDING_COLUMNS =
             List.of("source_name", "source_kind", "destination_name", "destination_kind", "routing_key", "arguments");
     static final Set<String> CONNECTION_COLUMNS = Set.of(

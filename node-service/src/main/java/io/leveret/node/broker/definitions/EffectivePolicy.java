@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The policies and the operator policy of a queue or exchange, merged key by key.
  *
  * @param policy the name of the top policy, or null
+ * @param inherited the names of the other policies that apply, from the top
  * @param operatorPolicy the name of the operator policy, or null
  * @param definition the merged keys, sorted, with text values converted
  * @param mirroring the mirroring that the ha-* keys specify, or null if ha-mode is absent or unknown
@@ -25,13 +26,14 @@ import org.jspecify.annotations.Nullable;
  */
 public record EffectivePolicy(
         @Nullable String policy,
+        List<String> inherited,
         @Nullable String operatorPolicy,
         Map<String, Object> definition,
         @Nullable MirroringPolicy mirroring,
         Map<String, String> sources) {
 
     /** No policy applies. */
-    public static final EffectivePolicy NONE = new EffectivePolicy(null, null, Map.of(), null, Map.of());
+    public static final EffectivePolicy NONE = new EffectivePolicy(null, List.of(), null, Map.of(), null, Map.of());
 
     /** Merges a policy and an operator policy. Either may be missing. */
     public static EffectivePolicy merge(@Nullable PolicyDefinition policy, @Nullable PolicyDefinition operatorPolicy) {
@@ -60,6 +62,7 @@ public record EffectivePolicy(
         });
         return new EffectivePolicy(
                 stack.isEmpty() ? null : stack.get(0).name(),
+                stack.stream().skip(1).map(PolicyDefinition::name).toList(),
                 operatorPolicy == null ? null : operatorPolicy.name(),
                 merged,
                 MirroringPolicy.of(merged),
@@ -67,7 +70,7 @@ public record EffectivePolicy(
     }
 
     EffectivePolicy withMirroring(@Nullable MirroringPolicy replacement) {
-        return new EffectivePolicy(policy, operatorPolicy, definition, replacement, sources);
+        return new EffectivePolicy(policy, inherited, operatorPolicy, definition, replacement, sources);
     }
 
     /** Returns the settings of a queue that has these policies. */

@@ -34,6 +34,7 @@ public final class QueueGroups {
     private record GroupKey(
             Flags flags,
             @Nullable String policy,
+            List<String> inheritedPolicies,
             @Nullable String operatorPolicy,
             @Nullable QuorumGroup quorumGroup,
             boolean isPaused,
@@ -93,6 +94,7 @@ public final class QueueGroups {
                 GroupKey groupKey = new GroupKey(
                         Flags.of(queue),
                         policy.policy(),
+                        policy.inherited(),
                         policy.operatorPolicy(),
                         image.definitions().quorumGroup(queue.name()),
                         image.definitions().pause(queue.name()) != null,

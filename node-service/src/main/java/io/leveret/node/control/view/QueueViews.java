@@ -140,7 +140,8 @@ public final class QueueViews {
                         ? null
                         : replication(new QueueCondition(safety.loads(), queue, policy, placement), state, progress),
                 pause == null ? null : new PauseView(pause.sinceMillis(), pause.hasEnd() ? pause.untilMillis() : null),
-                DelayedRetry.describe(queue.arguments(), policy.definition()));
+                DelayedRetry.describe(queue.arguments(), policy.definition()),
+                policy.inherited().isEmpty() ? null : policy.inherited());
     }
 
     private static List<NodeName> mirrorsInSync(QueuePlacement placement) {

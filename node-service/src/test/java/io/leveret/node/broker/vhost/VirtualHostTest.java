@@ -101,7 +101,7 @@ class VirtualHostTest extends VhostFixture {
         declare(QueueKind.STANDBY_NAME);
         QueueDefinition copies = definitions.image().queue(new QueueName(ROOT, QueueKind.STANDBY_NAME));
         EffectivePolicy forAll =
-                new EffectivePolicy("all", null, Map.of("dead-letter-exchange", "dead"), null, Map.of());
+                new EffectivePolicy("all", List.of(), null, Map.of("dead-letter-exchange", "dead"), null, Map.of());
         assertThat(DeadLetterTarget.of(copies, forAll)).isNull();
     }
 

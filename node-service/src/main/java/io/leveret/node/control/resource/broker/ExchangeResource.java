@@ -164,7 +164,8 @@ public final class ExchangeResource {
                 policy.policy(),
                 stats.stats(exchange.name()),
                 isDetailed ? stats.incoming(exchange.name()) : null,
-                DelayQueue.isNeededBy(exchange) ? delayed.get(DelayQueue.nameFor(exchange.name())) : null);
+                DelayQueue.isNeededBy(exchange) ? delayed.get(DelayQueue.nameFor(exchange.name())) : null,
+                policy.inherited().isEmpty() ? null : policy.inherited());
     }
 
     private HandlerResponse get(ControlRequest request) {

@@ -4,6 +4,8 @@ import io.leveret.model.NodeName;
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.PeerOperations;
 import io.leveret.model.control.SyncRequest;
+import io.leveret.model.definition.PolicyKey;
+import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.safety.QueueCondition;
@@ -71,9 +73,13 @@ public final class MirrorSyncResource {
     private static Stream<QueueCondition> unsyncedQueues(
             ClusterImage image, Stream<QueuePlacement> queues, SyncRequest request) {
         return queues.map(new SafetyAnalysis(image)::conditionOf)
-                .filter(condition -> condition.hasUnsynchronisedMirror()
-                        && request.includes(
-                                condition.placement().queue().vhost().value(),
-                                condition.policy().policy()));
+                .filter(condition -> condition.hasUnsynchronisedMirror() && isSelected(condition, request));
+    }
+
+    private static boolean isSelected(QueueCondition condition, SyncRequest request) {
+        String vhost = condition.placement().queue().vhost().value();
+        EffectivePolicy policy = condition.policy();
+        return request.includes(vhost, policy.policy())
+                || request.includes(vhost, policy.sources().get(PolicyKey.HA_MODE.key()));
     }
 }
