@@ -14,6 +14,7 @@ import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.ClientLink;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.EffectList;
+import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.OutcomePanel;
 import io.leveret.admin.web.page.Page;
@@ -35,8 +36,11 @@ import io.leveret.model.view.BindingView;
 import io.leveret.model.view.ExchangeView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.MetricHistoryView;
+import io.leveret.model.view.RouteExplanation;
+import jakarta.servlet.http.HttpServletRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
@@ -88,8 +92,9 @@ class ExchangePage {
             @PathVariable String vhost,
             @PathVariable String name,
             @ModelAttribute("frame") PageFrame frame,
+            HttpServletRequest request,
             Model model) {
-        return page(vhost, name, frame, model);
+        return page(vhost, name, frame, request, model);
     }
 
     /** Serves the exchange page by query parameter, for exchange names that cannot appear in a URL path. */
@@ -98,11 +103,12 @@ class ExchangePage {
             @RequestParam String vhost,
             @RequestParam String name,
             @ModelAttribute("frame") PageFrame frame,
+            HttpServletRequest request,
             Model model) {
-        return page(vhost, name, frame, model);
+        return page(vhost, name, frame, request, model);
     }
 
-    private String page(String vhost, String name, PageFrame frame, Model model) {
+    private String page(String vhost, String name, PageFrame frame, HttpServletRequest request, Model model) {
         NoAccessException.requireVhostAccess(frame.user(), vhost);
         ExchangeView exchange = queries.get(ExchangeOperations.GET.at(vhost, name));
         model.addAttribute("row", new ExchangePages.ExchangeRow(exchange));
@@ -130,6 +136,11 @@ class ExchangePage {
                         vhost,
                         exchange.name(),
                         CurrentValues.of(exchange)));
+        String key = request.getParameter("explain");
+        if (key != null && !FragmentInterceptor.isFromScript(request)) {
+            explain(vhost, name, SubmittedForm.of("explain", Map.of("routing_key", key)), model::addAttribute)
+                    .addTo(model);
+        }
         return "exchange/page";
     }
 
@@ -163,7 +174,7 @@ class ExchangePage {
                 case "bind" -> bind(vhost, name, fields, flash);
                 case "unbind" -> unbind(vhost, name, fields, flash);
                 case "publish" -> publish(vhost, name, fields, flash);
-                case "explain" -> explain(vhost, name, form, flash);
+                case "explain" -> explain(vhost, name, form, flash::addFlashAttribute).saveTo(flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
         } catch (InvalidFormFieldException e) {
@@ -204,22 +215,25 @@ class ExchangePage {
         flash.addFlashAttribute("done", "Unbound from " + destination + ".");
     }
 
-    private void explain(String vhost, String name, SubmittedForm form, RedirectAttributes flash) {
+    /** Passes the explanation to {@code attributes}, and returns the form, with any error. */
+    private SubmittedForm explain(
+            String vhost, String name, SubmittedForm form, BiConsumer<String, Object> attributes) {
         PublishRequest message = FormMessage.of(form.fields(), form.value("routing_key"));
-        RouteRequest request = new RouteRequest(message.routingKey(), message.properties());
+        String topic = form.value("mqtt_topic");
+        RouteRequest request = topic.isEmpty()
+                ? new RouteRequest(message.routingKey(), message.properties())
+                : new RouteRequest(
+                        message.routingKey().isEmpty() ? null : message.routingKey(), message.properties(), topic);
         try {
-            flash.addFlashAttribute(
-                    "route",
-                    RoutePanel.of(
-                            vhost,
-                            queries.get(ExchangeOperations.EXPLAIN_ROUTE
-                                    .at(vhost, name)
-                                    .withBody(request))));
+            RouteExplanation explanation =
+                    queries.get(ExchangeOperations.EXPLAIN_ROUTE.at(vhost, name).withBody(request));
+            attributes.accept("route", RoutePanel.of(vhost, explanation));
         } catch (BrokerRefusedException e) {
-            form.withError(e).saveTo(flash);
+            return form.withError(e);
         } catch (BrokerUnavailableException e) {
-            flash.addFlashAttribute("refused", e.getMessage());
+            attributes.accept("refused", String.valueOf(e.getMessage()));
         }
+        return form;
     }
 
     private void publish(String vhost, String name, Map<String, String> fields, RedirectAttributes flash) {

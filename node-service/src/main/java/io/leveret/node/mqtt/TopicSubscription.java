@@ -103,9 +103,8 @@ record TopicSubscription(
         return MqttQueueNames.SHARED_PREFIX + group + "/" + filterKey;
     }
 
-    /** Whether the standard hides the topic from this filter: a leading wildcard does not match a leading {@code $}. */
     boolean hides(String routingKey) {
-        return routingKey.startsWith("$") && (filterKey.startsWith("#") || filterKey.startsWith("*"));
+        return Topics.isHidden(routingKey, filterKey);
     }
 
     /** Whether a topic exchange routes the key to this filter. */

@@ -4,6 +4,7 @@ import io.leveret.model.control.ControlSignature;
 import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.bridge.migration.MqttMigrationCheck;
 import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.config.MqttSettings;
@@ -182,7 +183,7 @@ final class ControlApi {
         newDiagnosisResource(resources, clock).addTo(routes);
         new SilenceResource(resources, clock).addTo(routes);
         new ExchangeResource(resources).addTo(routes);
-        new RouteExplanationResource(resources, vhosts).addTo(routes);
+        new RouteExplanationResource(resources, vhosts, running(ControlApi::topicMapping)).addTo(routes);
         new TopologyResource(resources).addTo(routes);
         new MessageResource(resources, clock, vhosts, executor).addTo(routes);
         new MaintenanceResource(resources, mirrorSync, listeners, bridges, planner).addTo(routes);
@@ -222,12 +223,11 @@ final class ControlApi {
                 config.stomp().plugins(), mqtt != null && mqtt.config().anonymousLogin() != null);
     }
 
-    private static RetainedResource.TopicMapping topicMapping(BrokerComponents broker) {
+    private static TopicMapping topicMapping(BrokerComponents broker) {
         MqttSettings mqtt = broker.deps.config().mqtt();
         return mqtt == null
-                ? new RetainedResource.TopicMapping(false, "amq.topic", false)
-                : new RetainedResource.TopicMapping(
-                        true, mqtt.config().exchange(), mqtt.config().isSparkplug());
+                ? TopicMapping.DISABLED
+                : new TopicMapping(true, mqtt.config().exchange(), mqtt.config().isSparkplug());
     }
 
     private DiagnosisResource newDiagnosisResource(ResourceContext resources, NodeClock clock) {

@@ -47,6 +47,11 @@ record OutcomeChecker(Cluster cluster, History history) {
                             .isTrue();
                 }
             }
+            assertThat(Objects.requireNonNull(counts.deadLettered()).values().stream()
+                            .mapToLong(Long::longValue)
+                            .sum())
+                    .as("dead letters by reason of %s", queue)
+                    .isEqualTo(counts.count(MessageOutcome.DEAD_LETTERED));
             assertThat(counts.count(MessageOutcome.ACKED))
                     .as("acks of %s", queue)
                     .isLessThanOrEqualTo(settlements(queue, Settlement.ACK));

@@ -66,7 +66,6 @@ public final class ExchangeOperations {
                     "exchanges/{vhost}/{name}/explain-route", RouteRequest.class)
             .readOnly()
             .body(Operation.BodyMode.STRICT)
-            .requires("routing_key")
             .returns(RouteExplanation.class)
             .forward(Tag.MANAGEMENT, "Explains where a message would go, without publishing it");
     public static final Operation<BindingPage> BINDINGS_PAGE =

@@ -17,6 +17,7 @@ import io.leveret.model.control.QueueNames;
 import io.leveret.model.control.QueueSample;
 import io.leveret.model.control.QueueValues;
 import io.leveret.model.view.BindingView;
+import io.leveret.model.view.DeadLetterRoute;
 import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.DiscardList;
 import io.leveret.model.view.QueueOutcomes;
@@ -55,6 +56,8 @@ public final class QueueOperations {
             .forward(Tag.MANAGEMENT, "Counts how messages have entered and left a queue");
     public static final Operation<DiscardList> DISCARDS = get("queues/{vhost}/{name}/discards", DiscardList.class)
             .forward(Tag.MANAGEMENT, "A sample of the messages that a queue has discarded or declined");
+    public static final Operation<DeadLetterRoute> DEAD_LETTER_ROUTE =
+            get("queues/{vhost}/{name}/dead-letter-route", DeadLetterRoute.class);
     public static final Operation<Void> PURGE = delete("queues/{vhost}/{name}/contents")
             .refusesIgnored(Selectors.MESSAGES)
             .refusesIgnored(Selectors.COUNT)

@@ -2,6 +2,7 @@ package io.leveret.model.view;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,4 +24,11 @@ public record DiscardView(
         @JsonProperty("routing_key") @Nullable String routingKey,
         @JsonProperty("message_id") @Nullable String messageId,
         @Nullable DiscardCause cause,
-        @Nullable String target) {}
+        @Nullable String target) {
+
+    /** Whether the message, or its dead letter, had no route to a queue. */
+    public boolean hasReachedNoQueue() {
+        return Stream.of(MessageOutcome.UNROUTABLE, MessageOutcome.RETURNED, MessageOutcome.TARGET_MISSING)
+                .anyMatch(outcome -> outcome.word().equals(reason));
+    }
+}

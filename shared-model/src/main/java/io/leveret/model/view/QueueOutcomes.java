@@ -1,7 +1,9 @@
 package io.leveret.model.view;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What has happened to a queue's messages under its current leader: {@code initial + received + recovered} equals
@@ -18,7 +20,9 @@ import java.util.Map;
  * @param messages the number of messages in the queue now, in any state
  * @param declined the number of refused and duplicate publishes, by reason; not part of the balance
  * @param causes for each reason, the setting behind its latest sampled discard, if known
+ * @param deadLettered the messages that count as {@code dead_lettered} in {@code removed}, by their reason in {@code x-death}; absent if the leader runs release 1.3.0
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueueOutcomes(
         @JsonProperty("since") long sinceMillis,
         @JsonProperty("since_creation") boolean isSinceCreation,
@@ -30,7 +34,35 @@ public record QueueOutcomes(
         Map<String, Long> discarded,
         long messages,
         Map<String, Long> declined,
-        Map<String, DiscardCause> causes) {
+        Map<String, DiscardCause> causes,
+        @JsonProperty("dead_lettered") @Nullable Map<String, Long> deadLettered) {
+    /** Creates the counts without the field that release 1.3.0 lacks. */
+    public QueueOutcomes(
+            long sinceMillis,
+            boolean isSinceCreation,
+            boolean isCopy,
+            long initial,
+            long received,
+            long recovered,
+            Map<String, Long> removed,
+            Map<String, Long> discarded,
+            long messages,
+            Map<String, Long> declined,
+            Map<String, DiscardCause> causes) {
+        this(
+                sinceMillis,
+                isSinceCreation,
+                isCopy,
+                initial,
+                received,
+                recovered,
+                removed,
+                discarded,
+                messages,
+                declined,
+                causes,
+                null);
+    }
 
     public long count(MessageOutcome outcome) {
         Map<String, Long> counts = switch (outcome.category()) {

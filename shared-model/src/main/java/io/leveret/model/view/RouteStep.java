@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * One line in the outline of a route. It belongs to the last preceding step of a lower depth.
  *
  * @param depth the level in the outline, from 0
- * @param kind what the step describes: exchange, binding, missing, no_match, nearest, alternate, delayed, queue, reply, retry,
+ * @param kind what the step describes: mqtt_topic, exchange, binding, missing, no_match, nearest, alternate, delayed, queue, reply, retry,
  *     dead_letter, cycle, unroutable, discarded, pending or omitted
  * @param label the words that precede the name; for display only
  * @param exchange the exchange that the step names; empty for the default exchange

@@ -5,6 +5,7 @@ import io.leveret.admin.web.text.ErrorMessages;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.springframework.ui.Model;
 import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /**
@@ -48,6 +49,11 @@ public record SubmittedForm(String name, Map<String, String> fields, String fiel
             }
         }
         flash.addFlashAttribute(ATTRIBUTE, new SubmittedForm(name, retained, field, fault));
+    }
+
+    /** Shows the form on the page that is being rendered. */
+    public void addTo(Model model) {
+        model.addAttribute(ATTRIBUTE, this);
     }
 
     /** Returns this form if it has the given name, or else an empty form. */

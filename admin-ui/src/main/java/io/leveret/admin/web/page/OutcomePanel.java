@@ -9,6 +9,7 @@ import io.leveret.admin.web.text.Paths;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.QueueOperations;
+import io.leveret.model.view.DeadLetterRoute;
 import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardList;
 import io.leveret.model.view.DiscardView;
@@ -28,13 +29,25 @@ import org.jspecify.annotations.Nullable;
  * panel, which then says that the counts are unknown.
  *
  * @param period says since when the counts run, and what they lack
+ * @param deadLetterReasons the dead-lettered messages by reason
+ * @param deadLetterLinks null unless the queue has dead-lettered messages, and still has a dead-letter exchange
  */
-public record OutcomePanel(String summary, String period, List<Row> rows, Samples samples) {
+public record OutcomePanel(
+        String summary,
+        String period,
+        List<Row> rows,
+        Samples samples,
+        List<Row> deadLetterReasons,
+        @Nullable DeadLetterLinks deadLetterLinks) {
     public static final OutcomePanel UNKNOWN = new OutcomePanel(
             "The counts are unknown: the node that keeps them must respond, and run release 1.3.0 or later.",
             "",
             List.of(),
             Samples.NONE);
+
+    OutcomePanel(String summary, String period, List<Row> rows, Samples samples) {
+        this(summary, period, rows, samples, List.of(), null);
+    }
 
     /** The number of messages with one outcome. {@code badge} is null unless they were discarded or declined. */
     public record Row(
@@ -57,7 +70,16 @@ public record OutcomePanel(String summary, String period, List<Row> rows, Sample
     }
 
     /** One discarded or declined message. */
-    public record Sample(DiscardView discard, Cause cause) {
+    public record Sample(String vhost, DiscardView discard, Cause cause) {
+        /** Returns the link that explains why the message reached no queue, or null if that was not its problem. */
+        public @Nullable String routeLink() {
+            String exchange = discard.exchange();
+            String key = discard.routingKey();
+            return discard.hasReachedNoQueue() && exchange != null && key != null
+                    ? Paths.explainRoute(vhost, exchange, key)
+                    : null;
+        }
+
         public String time() {
             return Formats.time(Instant.ofEpochMilli(discard.timeMillis()));
         }
@@ -91,7 +113,16 @@ public record OutcomePanel(String summary, String period, List<Row> rows, Sample
         rows.addAll(toRows(vhost, counts.removed(), null, Map.of()));
         String period = since(counts.sinceMillis()) + ", "
                 + QueueOutcomes.describeStart(counts.isSinceCreation(), counts.isCopy()) + ".";
-        return new OutcomePanel(describeBalance(counts), period, rows, samples);
+        DeadLetterRoute route = counts.count(MessageOutcome.DEAD_LETTERED) == 0
+                ? null
+                : tryGet(queries, QueueOperations.DEAD_LETTER_ROUTE.at(vhost, name));
+        return new OutcomePanel(
+                describeBalance(counts),
+                period,
+                rows,
+                samples,
+                toRows(vhost, Objects.requireNonNullElse(counts.deadLettered(), Map.of()), null, Map.of()),
+                DeadLetterLinks.of(vhost, route));
     }
 
     public static OutcomePanel ofExchange(BrokerQueries queries, String vhost, String name) {
@@ -163,7 +194,7 @@ public record OutcomePanel(String summary, String period, List<Row> rows, Sample
         try {
             DiscardList list = queries.get(call);
             List<Sample> rows = list.discards().stream()
-                    .map(discard -> new Sample(discard, Cause.of(vhost, discard.cause())))
+                    .map(discard -> new Sample(vhost, discard, Cause.of(vhost, discard.cause())))
                     .toList();
             if (!list.unknownNodes().isEmpty()) {
                 return new Samples(

@@ -36,6 +36,12 @@ public final class Paths {
         return "/policies?in=" + encode(vhost) + "&retry=" + encode(queue) + "#edit";
     }
 
+    /** Returns the URL of an exchange's page with the route of a key explained. */
+    public static String explainRoute(String vhost, String exchange, String routingKey) {
+        String page = exchange(vhost, exchange);
+        return page + (page.contains("?") ? "&" : "?") + "explain=" + encode(routingKey) + "#route";
+    }
+
     public static String vhost(String name) {
         return isValidSegment(name) ? "/vhosts/" + encode(name) : "/vhost?name=" + encode(name);
     }

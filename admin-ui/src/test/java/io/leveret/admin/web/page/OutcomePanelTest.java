@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.PageClient;
+import io.leveret.model.view.DeadLetterRoute;
 import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardList;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.ExchangeOutcomes;
 import io.leveret.model.view.QueueOutcomes;
+import io.leveret.model.view.RouteExplanation;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -78,5 +80,39 @@ class OutcomePanelTest extends AdminTest {
         NODE.shows(exchange + "/outcomes", new ExchangeOutcomes(0, 0, 0, List.of("rabbit2@localhost")));
 
         assertThat(browser.get(exchange).body()).contains("The counts of rabbit2@localhost are unknown.");
+    }
+
+    @Test
+    void deadLettersHaveReasonsAndLinksToTheirTargets() throws Exception {
+        Map<String, Long> removed = Map.of("dead_lettered", 244L);
+        Map<String, Long> reasons = Map.of("expired", 200L, "rejected", 44L);
+        NODE.shows(
+                QUEUE + "/outcomes",
+                new QueueOutcomes(0, true, false, 0, 244, 0, removed, Map.of(), 0, Map.of(), Map.of(), reasons));
+        assertThat(browser.get(QUEUE).body())
+                .as("without the route")
+                .contains("Expired: 200", "Rejected by a consumer: 44");
+
+        NODE.shows(QUEUE + "/dead-letter-route", new DeadLetterRoute("dlx", true, List.of("dlq", MARKUP), false));
+        assertThat(browser.get(QUEUE).body())
+                .containsSubsequence("/exchanges/%2F/dlx", "which leads to queues", "/queues/%2F/dlq", "&lt;img")
+                .doesNotContain(MARKUP);
+
+        NODE.shows(QUEUE + "/dead-letter-route", new DeadLetterRoute("dlx", false, List.of(), false));
+        assertThat(browser.get(QUEUE).body()).contains("which does not exist").doesNotContain("/exchanges/%2F/dlx");
+    }
+
+    @Test
+    void anUnroutableSampleLinksToItsRoute() throws Exception {
+        String exchange = "/exchanges/%2F/amq.topic";
+        DiscardView sample = new DiscardView(0, "unroutable", "amq.topic", "a&b", null, null, null);
+        NODE.shows(exchange + "/outcomes", new ExchangeOutcomes(0, 1, 0, List.of()));
+        NODE.shows(exchange + "/discards", new DiscardList(List.of(sample), List.of()));
+        NODE.on(
+                "POST " + exchange + "/explain-route",
+                request -> FakeNode.json(200, new RouteExplanation("No queue.", List.of(), List.of(), 0, List.of(), false)));
+
+        assertThat(browser.get(exchange).body()).contains(exchange + "?explain=a%26b#route");
+        assertThat(browser.get(exchange + "?explain=a%26b").body()).contains("No queue.", "value=\"a&amp;b\"");
     }
 }

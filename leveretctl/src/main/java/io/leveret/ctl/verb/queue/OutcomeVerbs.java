@@ -11,13 +11,18 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.Operation;
 import io.leveret.model.api.QueueOperations;
+import io.leveret.model.view.DeadLetterRoute;
 import io.leveret.model.view.DiscardCause;
+import io.leveret.model.view.DiscardView;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.model.view.QueueOutcomes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -75,6 +80,28 @@ public final class OutcomeVerbs {
         printCategory(call, outcomes, "discarded");
         printCount(call, outcomes.path("messages"), "in the queue now");
         printCategory(call, outcomes, "declined");
+        if (call.isVerbose() && outcomes.path("removed").has(MessageOutcome.DEAD_LETTERED.word())) {
+            printDeadLetters(call, outcomes.path("dead_lettered"));
+        }
+    }
+
+    /** Prints sentences, so that the lines that start with a number still add up. */
+    private static void printDeadLetters(Invocation call, JsonNode reasons) {
+        if (!reasons.isEmpty()) {
+            call.print(reasons.properties().stream()
+                    .map(reason -> reason.getValue().asLong(0) + " " + reason.getKey())
+                    .collect(Collectors.joining(", ", "Dead-lettered by reason: ", "")));
+        }
+        JsonNode body = call.request(QueueOperations.DEAD_LETTER_ROUTE.at(call.vhost(), call.arg(0)))
+                .bodyOrNull();
+        if (body != null && body.has("exchange")) {
+            DeadLetterRoute route = ControlClient.JSON.treeToValue(body, DeadLetterRoute.class);
+            call.print("Dead letters go to exchange '" + route.exchange() + "', " + route.describeReach()
+                    + route.namedQueues().stream()
+                            .map(queue -> " '" + queue + "'")
+                            .collect(Collectors.joining(","))
+                    + route.describeRest());
+        }
     }
 
     private static void printCategory(Invocation call, JsonNode outcomes, String category) {
@@ -101,7 +128,19 @@ public final class OutcomeVerbs {
             rows.add(row.put("time", formatTime(discard.path("time"))).put("cause", describe(discard.path("cause"))));
         }
         new Listing(call, COLUMNS).addAll(rows).printStream();
+        printRouteCommands(call, list.path("discards"));
         requireComplete(list);
+    }
+
+    private static void printRouteCommands(Invocation call, JsonNode discards) {
+        discards.values().stream()
+                .map(discard -> ControlClient.JSON.treeToValue(discard, DiscardView.class))
+                .filter(discard ->
+                        discard.hasReachedNoQueue() && discard.exchange() != null && discard.routingKey() != null)
+                .map(discard -> RouteVerbs.command(
+                        call, Objects.requireNonNull(discard.exchange()), Objects.requireNonNull(discard.routingKey())))
+                .distinct()
+                .forEach(command -> call.printInfo("To see why: " + command));
     }
 
     private static JsonNode fetch(Invocation call, Operation<?> ofQueue, Operation<?> ofExchange) {

@@ -1,6 +1,7 @@
 package io.leveret.ctl.verb.queue;
 
 import io.leveret.ctl.client.ControlClient;
+import io.leveret.ctl.client.CtlException;
 import io.leveret.ctl.client.UsageException;
 import io.leveret.ctl.command.ControlCharacters;
 import io.leveret.ctl.command.Group;
@@ -12,6 +13,7 @@ import io.leveret.ctl.command.Verb;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.json.LenientJson;
 import io.leveret.model.json.NotJsonException;
+import io.leveret.model.problem.NextStep;
 import io.leveret.model.view.RouteExplanation;
 import io.leveret.model.view.RouteStep;
 import java.util.List;
@@ -28,25 +30,45 @@ public final class RouteVerbs {
                         Group.MONITORING,
                         "Shows the bindings, queues and dead-letter routes that a message would take, without publishing it",
                         RouteVerbs::explain)
-                .withArguments("<exchange> <routing_key>")
+                .withArguments("[<exchange> <routing_key>]", 0, 2)
                 .withOptions(
                         Option.VHOST,
+                        Option.withValue(
+                                "--mqtt-topic", "<topic>", "The topic of an MQTT publish, in place of the arguments"),
                         Option.withValue(
                                 "--headers", "<json>", "The headers, including CC, BCC and x-delay, as a JSON object"),
                         Option.withValue(
                                 "--properties", "<json>", "Other properties, such as message_id, as a JSON object")));
     }
 
+    /** Returns the command line that explains a route in the invocation's vhost. */
+    static String command(Invocation call, String exchange, String routingKey) {
+        String start = "leveretctl explain_route" + (call.vhost().equals("/") ? "" : " -p " + NextStep.quote(call.vhost()));
+        return start + (exchange.startsWith("-") || routingKey.startsWith("-") ? " -- " : " ")
+                + NextStep.quote(exchange) + " " + NextStep.quote(routingKey);
+    }
+
     private static void explain(Invocation call) {
+        String topic = call.option("mqtt-topic");
+        if (topic == null && call.args().size() < 2) {
+            throw new UsageException("Error (argument validation): not enough arguments.");
+        } else if (topic != null && !call.args().isEmpty()) {
+            throw UsageException.badArgument("--mqtt-topic replaces the exchange and the routing key");
+        }
         ObjectNode properties = parseObject(call, "properties");
         if (call.has("headers")) {
             properties.set("headers", parseObject(call, "headers"));
         }
         ControlClient.Response response = call.request(ExchangeOperations.EXPLAIN_ROUTE
-                .at(call.vhost(), call.arg(0).isEmpty() ? "amq.default" : call.arg(0))
+                .at(call.vhost(), topic != null || call.arg(0).isEmpty() ? "amq.default" : call.arg(0))
                 .withBody(ValueFormatter.newObject()
-                        .put("routing_key", call.arg(1))
+                        .put(topic == null ? "routing_key" : "mqtt_topic", topic == null ? call.arg(1) : topic)
                         .set("properties", properties)));
+        if (topic != null && response.status() == 400 && response.reason().contains("routing_key")) {
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE,
+                    "Node " + call.node() + " runs an older release, which cannot explain MQTT topics");
+        }
         JsonNode body = response.body().path("error").asString("").equals("not_found")
                 ? response.bodyOrThrow()
                 : response.bodyOrThrow("Node " + call.node()

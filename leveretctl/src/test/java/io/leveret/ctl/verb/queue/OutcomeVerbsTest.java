@@ -54,4 +54,24 @@ class OutcomeVerbsTest extends CtlTest {
         assertThat(run.status()).isEqualTo(CtlException.TIMED_OUT);
         assertThat(run("message_outcomes", "q").err()).contains("Upgrade it first");
     }
+
+    @Test
+    void printsTheReasonsAndTheRouteOfDeadLetters() {
+        respond("/queues/%2F/q/outcomes", "{'removed':{'dead_lettered':3},'dead_lettered':{'expired':2,'rejected':1}}");
+        respond(
+                "/queues/%2F/q/dead-letter-route",
+                "{'exchange':'dlx','exchange_exists':true,'queues':['a','b'],'open':false}");
+        assertThat(run("message_outcomes", "q").out())
+                .contains("Dead-lettered by reason: 2 expired, 1 rejected")
+                .contains("exchange 'dlx', which leads to queues 'a', 'b'");
+    }
+
+    @Test
+    void printsTheCommandThatExplainsEachUnroutableKey() {
+        String sample = "{'time':0,'reason':'unroutable','exchange':'','routing_key':'-a b'}";
+        respond("/exchanges/%2F/amq.default/discards", "{'discards':[" + sample + "," + sample + "]}");
+        assertThat(run("list_discards", "--exchange", "").out())
+                .containsOnlyOnce("To see why: leveretctl explain_route -- '' '-a b'\n");
+        assertThat(run("-q", "list_discards", "--exchange", "").out()).doesNotContain("explain_route");
+    }
 }

@@ -24,6 +24,11 @@ public final class Topics {
         return routingKey.replace('.', '/');
     }
 
+    /** Whether the standard hides a topic from a filter: a leading wildcard does not match a leading {@code $}. */
+    public static boolean isHidden(String routingKey, String bindingKey) {
+        return routingKey.startsWith("$") && (bindingKey.startsWith("#") || bindingKey.startsWith("*"));
+    }
+
     /** Escapes the dot of a Sparkplug namespace such as {@code spBv1.0}, so that it survives the mapping. */
     public static String escapeSparkplug(String topic) {
         return SPARKPLUG_TOPIC.matcher(topic).replaceFirst("$1___$2");

@@ -3,7 +3,9 @@ package io.leveret.node.control.effects;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.DeadLetterRoute;
 import io.leveret.node.broker.deadletter.DeadLetterTarget;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.exchange.Exchange;
 import io.leveret.node.broker.exchange.MessageRouter;
 import io.leveret.node.broker.exchange.RouteDependency;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Finds the queues that dead letters and unroutable messages reach in one state of a vhost. Where the route depends on
  * the message, any binding is assumed to match. Deterministic. Not thread-safe.
  */
-final class Destinations {
+public final class Destinations {
     /** Limits the work for each exchange, of which there may be one per queue. */
     private static final int MAX_QUEUES = 100;
 
@@ -77,6 +79,21 @@ final class Destinations {
             }
             return null;
         }
+    }
+
+    /** Returns where a queue's dead letters go. Resolves the policies of no other queue. */
+    public static DeadLetterRoute deadLetterRoute(DefinitionsImage image, QueueDefinition queue) {
+        VhostState state = new VhostState(image, queue.name().vhost());
+        DeadLetterTarget target = DeadLetterTarget.of(queue, state.matcher().forQueue(queue));
+        if (target == null || queue.kind().isInternal()) {
+            return DeadLetterRoute.NONE;
+        }
+        Reach reach = new Destinations(state, state, "").ofDeadLetters(queue, target);
+        return new DeadLetterRoute(
+                target.exchange(),
+                state.exchanges().containsKey(target.exchange()),
+                List.copyOf(reach.queues),
+                reach.isOpen);
     }
 
     Reach ofDeadLetters(QueueDefinition source, DeadLetterTarget target) {
@@ -170,7 +187,7 @@ final class Destinations {
             return Reach.ANY;
         }
         Set<String> queues = new TreeSet<>(names);
-        queues.removeIf(name -> !state.queues().containsKey(name));
+        queues.removeIf(name -> !state.image.allQueues(state.vhost).containsKey(name));
         return new Reach(queues, false);
     }
 

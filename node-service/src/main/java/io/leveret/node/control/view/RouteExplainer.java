@@ -14,6 +14,7 @@ import io.leveret.node.broker.exchange.RouteTrace;
 import io.leveret.node.broker.message.DelayHeader;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
@@ -68,14 +69,21 @@ public final class RouteExplainer {
     private record Route(
             RouteTrace trace, RoutedMessage routed, List<QueueDefinition> queues, List<QueueDefinition> delayQueues) {}
 
-    public RouteExplainer(VirtualHost vhost, DefinitionsImage image) {
+    public RouteExplainer(VirtualHost vhost, DefinitionsImage image, TopicMapping mqtt) {
         this.vhost = vhost;
         this.image = image;
-        this.describer = new RouteTraceDescriber(image, vhost.name(), policies, outline);
+        this.describer = new RouteTraceDescriber(image, vhost.name(), policies, outline, mqtt);
     }
 
-    /** Explains a message with valid headers. May be called only once. */
-    public RouteExplanation explain(Message message, List<String> warnings) {
+    /**
+     * Explains a message with valid headers. May be called only once.
+     *
+     * @param topic the MQTT topic from which the routing key is derived, or null
+     */
+    public RouteExplanation explain(Message message, @Nullable String topic, List<String> warnings) {
+        if (topic != null) {
+            outline.add(0, "mqtt_topic", "MQTT topic", "'" + topic + "' has the routing key '" + message.routingKey() + "'");
+        }
         Route route = trace(message);
         Set<String> queues = finalQueues(route);
         describer.describe(0, message, route.trace);
@@ -84,7 +92,8 @@ public final class RouteExplainer {
         if (isReply) {
             outline.add(0, "reply", "Direct reply-to", "delivered if the requester's channel is still open");
         } else if (route.routed.queues().isEmpty()) {
-            outline.add(0, "unroutable", "Unroutable", "discarded, or returned if it is published as mandatory");
+            outline.add(0, "unroutable", "Unroutable",
+                    topic == null ? "discarded, or returned if it is published as mandatory" : "no subscription matches");
         }
         String reached = queues.isEmpty() ? "no queue" : RouteOutline.count(queues.size(), "queue");
         return new RouteExplanation(

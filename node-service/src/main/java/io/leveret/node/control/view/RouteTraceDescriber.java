@@ -5,6 +5,7 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DelayQueue;
@@ -16,6 +17,8 @@ import io.leveret.node.broker.exchange.RoutingInput;
 import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.mqtt.TopicMapping;
+import io.leveret.node.broker.mqtt.Topics;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import io.leveret.node.control.http.Json;
 import java.util.HashSet;
@@ -31,13 +34,15 @@ final class RouteTraceDescriber {
     private final VhostName vhost;
     private final PolicyMatcherCache policies;
     private final RouteOutline outline;
+    private final TopicMapping mqtt;
     private final NearestBindingFinder finder = new NearestBindingFinder();
 
-    RouteTraceDescriber(DefinitionsImage image, VhostName vhost, PolicyMatcherCache policies, RouteOutline outline) {
+    RouteTraceDescriber(DefinitionsImage image, VhostName vhost, PolicyMatcherCache policies, RouteOutline outline, TopicMapping mqtt) {
         this.image = image;
         this.vhost = vhost;
         this.policies = policies;
         this.outline = outline;
+        this.mqtt = mqtt;
     }
 
     void describe(int depth, Message message, RouteTrace trace) {
@@ -59,7 +64,8 @@ final class RouteTraceDescriber {
             outline.addEach(depth + 1, visit.bindings(), "matching binding", binding -> {
                 boolean isLoop = binding.destination().kind() == Kind.EXCHANGE
                         && visited.contains(binding.destination().name());
-                addBinding(depth + 1, true, exchange.matchingType(), binding, isLoop ? "already visited" : "");
+                String hint = isLoop ? "already visited" : describeHiding(binding, message.routingKey());
+                addBinding(depth + 1, true, exchange.matchingType(), binding, hint);
             });
             if (visit.isUnmatched()) {
                 describeUnmatched(depth + 1, exchange, input, visited);
@@ -126,6 +132,7 @@ final class RouteTraceDescriber {
             case "fanout" -> "any key";
             case "headers" -> Json.MAPPER.writeValueAsString(new TreeMap<>(binding.arguments()));
             case "x-consistent-hash" -> "chosen by hash, weight " + binding.bindingKey();
+            case "topic" -> isSubscription(binding) ? describeSubscription(binding) : "key '" + binding.bindingKey() + "'";
             default -> "key '" + binding.bindingKey() + "'";
         };
         outline.add(
@@ -134,7 +141,39 @@ final class RouteTraceDescriber {
                 (isMatch ? "Binding to " : "Nearest, to ")
                         + (binding.destination().kind() == Kind.QUEUE ? "queue" : "exchange"),
                 binding.destination(),
-                condition + (hint.isEmpty() ? "" : " (" + hint + ")"),
+                condition + (hint.isEmpty() ? "" : " (" + (isSubscription(binding) ? inMqttTerms(hint) : hint) + ")"),
                 binding.bindingKey());
+    }
+
+    private boolean isSubscription(BindingDefinition binding) {
+        String queue = binding.destination().name();
+        return binding.destination().kind() == Kind.QUEUE
+                && binding.source().value().equals(mqtt.exchange())
+                && (MqttQueueNames.isSubscription(queue) || MqttQueueNames.isShared(queue));
+    }
+
+    private String describeSubscription(BindingDefinition binding) {
+        String queue = binding.destination().name();
+        // A client's membership in a shared subscription has the key $share/GROUP/FILTER.
+        String key = binding.bindingKey();
+        int start = key.lastIndexOf('/') + 1;
+        String filter = key.substring(0, start) + mqtt.toFilter(key.substring(start));
+        if (!MqttQueueNames.isSubscription(queue)) {
+            String group = queue.substring(MqttQueueNames.SHARED_PREFIX.length(), queue.indexOf('/'));
+            return "shared MQTT subscription '$share/" + group + "/" + filter + "'";
+        }
+        int qosStart = queue.lastIndexOf("qos");
+        return "MQTT client '" + queue.substring(MqttQueueNames.SUBSCRIPTION_PREFIX.length(), qosStart)
+                + "' subscribes to '" + filter + "' with QoS " + queue.charAt(queue.length() - 1);
+    }
+
+    private String describeHiding(BindingDefinition binding, String routingKey) {
+        return isSubscription(binding) && Topics.isHidden(routingKey, binding.bindingKey())
+                ? "not delivered, because a leading wildcard does not match a leading $"
+                : "";
+    }
+
+    private static String inMqttTerms(String hint) {
+        return hint.replace('*', '+').replace("word", "level");
     }
 }

@@ -10,6 +10,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.model.view.DeadLetterRoute;
 import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.DiscardList;
 import io.leveret.model.view.DiscardSummary;
@@ -196,6 +197,36 @@ class MessageOutcomesTest {
         publish("", "unique", properties().messageId("m1"));
         awaitDiscard("refusing", "refused", "m2", "argument x-max-length = 1");
         awaitDiscard("unique", "duplicate", "m1", "argument x-message-deduplication = true");
+    }
+
+    @Test
+    void countsDeadLettersByReasonAndFindsTheirQueues() throws Exception {
+        channel.exchangeDeclare("dlx", "direct");
+        for (String target : List.of("dlq", "other")) {
+            fill(target, Map.of(), 0);
+            channel.queueBind(target, "dlx", target);
+        }
+        Map<String, Object> arguments = new HashMap<>(Map.of("x-dead-letter-exchange", "dlx"));
+        fill("keyless", arguments, 0);
+        arguments.putAll(Map.of("x-dead-letter-routing-key", "dlq", "x-max-length", 2, "x-delivery-limit", 0));
+        arguments.put("x-queue-type", "quorum");
+        fill("mixed", arguments, 4);
+        channel.basicReject(fetch("mixed"), false);
+        channel.basicReject(fetch("mixed"), true);
+        publish("", "mixed", properties().expiration("1"));
+
+        awaitCounts("mixed", Map.of("dead_lettered", 5L));
+        assertThat(get("/queues/%2F/mixed/outcomes", QueueOutcomes.class).deadLettered())
+                .isEqualTo(Map.of("maxlen", 2L, "rejected", 1L, "delivery_limit", 1L, "expired", 1L));
+        assertThat(route("mixed")).isEqualTo(new DeadLetterRoute("dlx", true, List.of("dlq"), false));
+        assertThat(route("keyless").queues()).containsExactly("dlq", "other");
+        assertThat(route("dlq")).isEqualTo(DeadLetterRoute.NONE);
+        channel.exchangeDelete("dlx");
+        assertThat(route("mixed")).isEqualTo(new DeadLetterRoute("dlx", false, List.of(), false));
+    }
+
+    private static DeadLetterRoute route(String queue) {
+        return get("/queues/%2F/" + queue + "/dead-letter-route", DeadLetterRoute.class);
     }
 
     private static Map<String, Object> expiringTo(String queue) {

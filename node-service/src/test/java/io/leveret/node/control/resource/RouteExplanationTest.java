@@ -14,6 +14,7 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.control.view.RouteExplainer;
 import io.leveret.node.control.view.RoutingGraph;
@@ -75,6 +76,42 @@ class RouteExplanationTest {
                         + (step.displayName() == null ? "" : " " + step.displayName())
                         + (step.detail().isEmpty() ? "" : ": " + step.detail()) + "\n")
                 .collect(Collectors.joining());
+    }
+
+    private static ControlFixture.Reply requestTopic(String exchange, String fields) {
+        return node.ask("POST", ExchangeOperations.EXPLAIN_ROUTE.path("/", exchange), ("{" + fields + "}").replace('\'', '"'));
+    }
+
+    private static String explainTopic(String topic) {
+        ControlFixture.Reply reply = requestTopic("amq.default", "'mqtt_topic':'" + topic + "'");
+        expect(200, reply);
+        return format(JsonMapper.shared().readValue(reply.body(), RouteExplanation.class));
+    }
+
+    @Test
+    void explainsMqttTopicsAndSubscriptionsInTheirOwnTerms() {
+        String session = "mqtt-subscription-hubqos1";
+        String shared = "mqtt-shared-g%2Fhome.%23";
+        put("queues", session, "{}");
+        put("queues", shared, "{}");
+        bind("amq.topic", "q/" + session, "{'routing_key':'*.temp'}");
+        bind("amq.topic", "q/" + shared, "{'routing_key':'home.#'}");
+        try {
+            assertThat(explainTopic("home/temp"))
+                    .startsWith("MQTT topic: 'home/temp' has the routing key 'home.temp'\nExchange amq.topic")
+                    .contains("MQTT client 'hub' subscribes to '+/temp' with QoS 1\n")
+                    .contains("shared MQTT subscription '$share/g/home/#'");
+            assertThat(explainTopic("a/b/temp"))
+                    .contains("(+ matches exactly one level)", "Unroutable: no subscription matches");
+            assertThat(explainTopic("$SYS/temp")).contains("(not delivered, because a leading wildcard");
+            expect(200, "publish to exchange 'amq.topic'", requestTopic("amq.direct", "'mqtt_topic':'a'"));
+            expect(400, "must not contain + or #", requestTopic("amq.topic", "'mqtt_topic':'a/+'"));
+            expect(400, "1 to 255 bytes", requestTopic("amq.topic", "'mqtt_topic':'" + "a".repeat(256) + "'"));
+            expect(400, "either", requestTopic("amq.topic", "'mqtt_topic':'a','routing_key':'a'"));
+            expect(400, "routing_key", requestTopic("amq.topic", ""));
+        } finally {
+            List.of(session, shared).forEach(queue -> node.ask("DELETE", "/queues/%2F/" + queue, ""));
+        }
     }
 
     @Test
@@ -192,8 +229,8 @@ class RouteExplanationTest {
         }
         byte[] header =
                 MessageProperties.builder().headers(Map.of("id", "99999")).toBytes();
-        RouteExplanation explanation = new RouteExplainer(node.broker().vhosts().find(vhost), image)
-                .explain(new Message(exchange, "customer.99999.ordr.paid", header, new byte[0], false), List.of());
+        RouteExplanation explanation = new RouteExplainer(node.broker().vhosts().find(vhost), image, TopicMapping.DISABLED)
+                .explain(new Message(exchange, "customer.99999.ordr.paid", header, new byte[0], false), null, List.of());
         assertThat(format(explanation)).containsSubsequence(expected.split("\\|"));
         assertThat(explanation.isTruncated()).isEqualTo(exchange.equals("amq.fanout"));
     }
@@ -226,8 +263,8 @@ class RouteExplanationTest {
             image = new DefinitionChange.Bind(binding).applyTo(image).image();
         }
         byte[] header = MessageProperties.builder().headers(headers).toBytes();
-        return new RouteExplainer(node.broker().vhosts().find(vhost), image)
-                .explain(new Message(exchange, key, header, new byte[0], false), List.of());
+        return new RouteExplainer(node.broker().vhosts().find(vhost), image, TopicMapping.DISABLED)
+                .explain(new Message(exchange, key, header, new byte[0], false), null, List.of());
     }
 
     @Test

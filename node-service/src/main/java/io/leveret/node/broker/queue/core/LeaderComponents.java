@@ -35,7 +35,8 @@ final class LeaderComponents {
         ledger = new MessageLedger(deps, settings);
         settleBatch = new SettleBatch(deps.log(), live, ledger);
         deliveryCounter = new DeliveryCounter(deps.state(), deps.log());
-        deadLetters = new PendingDeadLetters(deps, readySet, settleBatch, deliveryCounter, settings, scheduleTurn);
+        deadLetters =
+                new PendingDeadLetters(deps, readySet, settleBatch, ledger, deliveryCounter, settings, scheduleTurn);
         deadLetters.resumeAll();
         removalWindow = new RemovalWindow(deps.limits().removalsPerTurn(), live);
         remover = new MessageRemover(deps, readySet, deadLetters, ledger, removalWindow, settings, scheduleTurn);

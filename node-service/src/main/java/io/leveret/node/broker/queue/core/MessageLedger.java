@@ -50,6 +50,10 @@ public final class MessageLedger {
     private int countedOutcomes;
 
     private long[] counts = NO_COUNTS;
+
+    /** The delivered dead letters, by the ordinal of the outcome that each would have had as a discard. */
+    private long[] deadLetterCounts = NO_COUNTS;
+
     private List<DiscardMeter> meters = List.of();
     private @Nullable Cancellable releaseTimer;
 
@@ -121,6 +125,27 @@ public final class MessageLedger {
         if (recorder != null) {
             recorder.addToTotal(outcome, count);
         }
+    }
+
+    /** Counts the reason of a dead letter that its targets have confirmed. */
+    void onDeadLettered(MessageOutcome reason) {
+        if (reason.ordinal() >= deadLetterCounts.length) {
+            deadLetterCounts = Arrays.copyOf(deadLetterCounts, reason.ordinal() + 1);
+        }
+        deadLetterCounts[reason.ordinal()]++;
+    }
+
+    private Map<String, Long> deadLettersByReason() {
+        if (deadLetterCounts.length == 0) {
+            return Map.of();
+        }
+        Map<String, Long> result = new LinkedHashMap<>();
+        for (int i = 0; i < deadLetterCounts.length; i++) {
+            if (deadLetterCounts[i] > 0) {
+                result.put(OUTCOMES[i].word(), deadLetterCounts[i]);
+            }
+        }
+        return result;
     }
 
     private boolean isCounted(MessageOutcome outcome) {
@@ -283,7 +308,8 @@ public final class MessageLedger {
                 countsOf(MessageOutcome.Category.DISCARDED),
                 deps.state().live().count(),
                 countsOf(MessageOutcome.Category.DECLINED),
-                causes);
+                causes,
+                deadLettersByReason());
     }
 
     private Map<String, Long> countsOf(MessageOutcome.Category category) {

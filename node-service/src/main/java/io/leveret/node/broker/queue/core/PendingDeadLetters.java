@@ -32,6 +32,7 @@ final class PendingDeadLetters implements DeadLetterStore {
     private final LiveMessages live;
     private final ReadySet readySet;
     private final SettleBatch settleBatch;
+    private final MessageLedger ledger;
     private final DeliveryCounter deliveryCounter;
     private final Runnable scheduleTurn;
     private final IdRangeSetBuilder settlingIds = new IdRangeSetBuilder();
@@ -68,6 +69,7 @@ final class PendingDeadLetters implements DeadLetterStore {
             LeaderDependencies deps,
             ReadySet readySet,
             SettleBatch settleBatch,
+            MessageLedger ledger,
             DeliveryCounter deliveryCounter,
             QueueSettings settings,
             Runnable scheduleTurn) {
@@ -76,6 +78,7 @@ final class PendingDeadLetters implements DeadLetterStore {
         this.live = state.live();
         this.readySet = readySet;
         this.settleBatch = settleBatch;
+        this.ledger = ledger;
         this.deliveryCounter = deliveryCounter;
         this.settings = settings;
         this.scheduleTurn = scheduleTurn;
@@ -279,12 +282,13 @@ final class PendingDeadLetters implements DeadLetterStore {
 
     @Override
     public void complete(MessageId id, MessageOutcome outcome, @Nullable String target) {
+        if (outcome == MessageOutcome.DEAD_LETTERED) {
+            ledger.onDeadLettered(toDiscardReason(reason(id)));
+            deps.deadLetterSink().onConfirmed();
+        }
         live.setDeadLetter(id.epoch(), id.index(), false);
         settleBatch.add(id.epoch(), id.index(), outcome, target);
         settlingIds.add(id.epoch(), id.index());
-        if (outcome == MessageOutcome.DEAD_LETTERED) {
-            deps.deadLetterSink().onConfirmed();
-        }
         wakeUp();
     }
 

@@ -11,6 +11,7 @@ import io.leveret.model.view.TailedMessage;
 import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.RetainedStore;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.broker.mqtt.Topics;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
@@ -32,17 +33,6 @@ public final class RetainedResource {
     private final ResourceContext resources;
     private final Supplier<RetainedStore> store;
     private final Supplier<TopicMapping> mapping;
-
-    /** This node's MQTT settings. They are only the defaults unless {@code isEnabled}. */
-    public record TopicMapping(boolean isEnabled, String exchange, boolean isSparkplug) {
-        String toKey(String filter) {
-            return Topics.toBindingKey(isSparkplug ? Topics.escapeSparkplug(filter) : filter);
-        }
-
-        String toTopic(String key) {
-            return isSparkplug ? Topics.unescapeSparkplug(Topics.toTopic(key)) : Topics.toTopic(key);
-        }
-    }
 
     public RetainedResource(ResourceContext resources, Supplier<RetainedStore> store, Supplier<TopicMapping> mapping) {
         this.resources = resources;

@@ -9,6 +9,8 @@ import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.Expiration;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.mqtt.TopicMapping;
+import io.leveret.node.broker.mqtt.Topics;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.control.http.ControlApiException;
@@ -21,6 +23,7 @@ import io.leveret.node.control.view.RouteExplainer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Explains the route of a message. Like the listings of exchanges, bindings, queues and policies, whose content it
@@ -32,10 +35,13 @@ public final class RouteExplanationResource {
 
     private final ResourceContext resources;
     private final Supplier<VirtualHosts> vhosts;
+    private final Supplier<TopicMapping> mqtt;
 
-    public RouteExplanationResource(ResourceContext resources, Supplier<VirtualHosts> vhosts) {
+    public RouteExplanationResource(
+            ResourceContext resources, Supplier<VirtualHosts> vhosts, Supplier<TopicMapping> mqtt) {
         this.resources = resources;
         this.vhosts = vhosts;
+        this.mqtt = mqtt;
     }
 
     public void addTo(Routes routes) {
@@ -43,7 +49,12 @@ public final class RouteExplanationResource {
     }
 
     private HandlerResponse explain(ControlRequest request) {
+        TopicMapping mapping = mqtt.get();
+        String topic = parseTopic(request, mapping);
         ExchangeName name = parseName(request);
+        if (topic != null && name.value().isEmpty()) {
+            name = new ExchangeName(name.vhost(), mapping.exchange());
+        }
         DefinitionsImage image = resources.cluster().image().definitions();
         VirtualHost vhost = vhosts.get().find(name.vhost());
         ExchangeDefinition exchange = image.exchange(name);
@@ -57,7 +68,30 @@ public final class RouteExplanationResource {
         if (!resources.store().hasMajority()) {
             warnings.add("The node has no majority, so its definitions may be out of date.");
         }
-        return HandlerResponse.ok(new RouteExplainer(vhost, image).explain(parseMessage(request, name), warnings));
+        if (topic != null && !mapping.isEnabled()) {
+            warnings.add("MQTT is disabled on the node that responded, so it assumes the default MQTT settings.");
+        }
+        if (topic != null && !name.value().equals(mapping.exchange())) {
+            warnings.add("MQTT clients publish to exchange '" + mapping.exchange() + "', not to this one.");
+        }
+        String key = topic == null ? MessageResource.parseRoutingKey(request) : Topics.toRoutingKey(mapping.escape(topic));
+        return HandlerResponse.ok(
+                new RouteExplainer(vhost, image, mapping).explain(parseMessage(request, name, key), topic, warnings));
+    }
+
+    /** Returns the MQTT topic, or null if the request has none. Refuses what the node would refuse in a publish. */
+    private static @Nullable String parseTopic(ControlRequest request, TopicMapping mapping) {
+        if (!request.json().hasNonNull("mqtt_topic")) {
+            return null;
+        } else if (request.json().hasNonNull("routing_key")) {
+            throw ControlApiException.badRequest("give either a routing key or an MQTT topic");
+        }
+        String topic = request.json().path("mqtt_topic").asString("");
+        String error = Topics.validateTopic(mapping.escape(topic));
+        if (error != null) {
+            throw ControlApiException.badRequest(error);
+        }
+        return topic;
     }
 
     private static ExchangeName parseName(ControlRequest request) {
@@ -73,8 +107,7 @@ public final class RouteExplanationResource {
         return new ControlApiException(404, "not_found", reason);
     }
 
-    private static Message parseMessage(ControlRequest request, ExchangeName exchange) {
-        String key = MessageResource.parseRoutingKey(request);
+    private static Message parseMessage(ControlRequest request, ExchangeName exchange, String key) {
         byte[] header = MessageResource.parseProperties(request.json());
         MessageProperties properties = MessageProperties.of(header);
         String error = CcHeaders.validate(properties.headers()).orElse(Expiration.validate(properties));

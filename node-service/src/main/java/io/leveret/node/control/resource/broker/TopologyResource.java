@@ -2,9 +2,14 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.Topology;
 import io.leveret.model.definition.BindingDefinition.Destination;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.control.effects.Destinations;
+import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
@@ -16,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Serves the data for a vhost's routing diagram, either for all exchanges in use or for requested objects. */
+/** Serves the data for a vhost's routing diagram, and the route of a queue's dead letters. */
 public final class TopologyResource {
     private final ResourceContext resources;
 
@@ -25,7 +30,17 @@ public final class TopologyResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add(ExchangeOperations.TOPOLOGY, this::topology);
+        routes.add(ExchangeOperations.TOPOLOGY, this::topology)
+                .add(QueueOperations.DEAD_LETTER_ROUTE, this::deadLetterRoute);
+    }
+
+    private HandlerResponse deadLetterRoute(ControlRequest request) {
+        DefinitionsImage image = resources.cluster().image().definitions();
+        QueueDefinition queue = image.queue(QueueResource.name(request));
+        if (queue == null) {
+            throw ControlApiException.notFound();
+        }
+        return HandlerResponse.ok(Destinations.deadLetterRoute(image, queue));
     }
 
     private HandlerResponse topology(ControlRequest request) {
