@@ -31,7 +31,7 @@ public final class PeerOperations {
     public static final Operation<Object> DIAGNOSES =
             post("node/queue-list/diagnoses").readOnly().returns(Object.class);
     public static final Operation<Object> FINDINGS =
-            post("node/problem-list").readOnly().returns(Object.class);
+            post("node/queue-list/problems").readOnly().returns(Object.class);
     public static final Operation<Object> QUEUE_SAMPLES =
             post("node/queue-list/samples").readOnly().returns(Object.class);
     public static final Operation<Object> QUEUE_VALUES =

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param behind the most messages that a mirror lacks
  * @param missing an estimate of the messages that the leader itself lacks, or 0 if unknown
- * @param detail why the leader is broken, or why a synchronisation is paused
+ * @param detail why the leader is broken
  */
 record LeaderReport(
         String vhost, String name, LeaderState state, long behind, long missing, @Nullable String detail) {
@@ -47,7 +47,6 @@ record LeaderReport(
     private static LeaderReport of(QueuePlacement queue, NodeName self, Map<NodeName, MirrorProgress> progress) {
         long behind = 0;
         long missing = 0;
-        String detail = null;
         for (Map.Entry<NodeName, MirrorProgress> entry : progress.entrySet()) {
             MirrorProgress replica = entry.getValue();
             long lacking = Objects.requireNonNullElse(replica.behind(), 0L);
@@ -55,11 +54,10 @@ record LeaderReport(
                 missing = lacking;
             } else if (!queue.isInSync(entry.getKey())) {
                 behind = Math.max(behind, lacking);
-                detail = replica.isPaused() ? replica.reason() : detail;
             }
         }
         QueueName name = queue.queue();
         return new LeaderReport(
-                name.vhost().value(), name.value(), SyncProgress.leaderState(queue, progress), behind, missing, detail);
+                name.vhost().value(), name.value(), SyncProgress.leaderState(queue, progress), behind, missing, null);
     }
 }

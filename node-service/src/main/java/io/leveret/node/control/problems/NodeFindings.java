@@ -1,5 +1,6 @@
 package io.leveret.node.control.problems;
 
+import io.leveret.model.problem.ProblemKind;
 import java.util.List;
 
 /**
@@ -8,4 +9,8 @@ import java.util.List;
  * @param isComplete false if one of its sources has failed
  * @param leaders the state of the queues that it leads, unless they are serving and all their mirrors are in sync
  */
-record NodeFindings(boolean isComplete, List<FindingGroup> groups, List<LeaderReport> leaders) {}
+record NodeFindings(boolean isComplete, List<FindingGroup> groups, List<LeaderReport> leaders) {
+    boolean has(ProblemKind kind) {
+        return groups.stream().anyMatch(group -> group.kind().equals(kind.word()));
+    }
+}

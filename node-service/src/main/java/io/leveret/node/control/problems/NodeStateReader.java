@@ -45,9 +45,7 @@ record NodeStateReader(ClusterView cluster, Timeline timeline) {
         for (NodeName node : image.nodes().keySet()) {
             NodeReport status = responses.statuses().get(node);
             NodeFindings findings = responses.findings().get(node);
-            if (findings != null
-                    && findings.groups().stream()
-                            .anyMatch(group -> group.kind().equals(ProblemKind.DISK_HANGING.word()))) {
+            if (findings != null && findings.has(ProblemKind.DISK_HANGING)) {
                 absences.put(node, new Absence(State.DISK_HANGING, null));
             } else if (status != null && (!hasMajority || (node.equals(self) ? !isInMajority : status.isPaused()))) {
                 absences.put(node, new Absence(State.PAUSED, null));
@@ -63,7 +61,11 @@ record NodeStateReader(ClusterView cluster, Timeline timeline) {
                 hasMajority,
                 absences,
                 new ConnectivityReader(cluster, image)
-                        .fromReports(List.copyOf(responses.statuses().values())));
+                        .fromReports(List.copyOf(responses.statuses().values())),
+                Stream.of(ProblemKind.MEMORY_ALARM, ProblemKind.DISK_ALARM)
+                        .filter(kind -> responses.findings().values().stream().anyMatch(node -> node.has(kind)))
+                        .findFirst()
+                        .orElse(null));
     }
 
     private static boolean isServing(NodeReport status) {

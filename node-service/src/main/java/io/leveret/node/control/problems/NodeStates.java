@@ -16,13 +16,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param absences the members that serve no clients
  * @param hasMajority whether any node that responded is part of a majority
+ * @param alarm a kind of resource alarm that some node has
  */
 record NodeStates(
         ClusterImage image,
         Set<NodeName> voters,
         boolean hasMajority,
         SortedMap<NodeName, Absence> absences,
-        Connectivity connectivity) {
+        Connectivity connectivity,
+        @Nullable ProblemKind alarm) {
 
     /** Why a member serves no clients. */
     enum State {

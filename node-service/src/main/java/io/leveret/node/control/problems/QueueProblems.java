@@ -125,6 +125,9 @@ final class QueueProblems {
             reason = needsSync ? SafetyReason.NOT_SYNCHRONISED : SafetyReason.SYNCING;
             evidence = "One mirror is in sync, but another is not.";
         }
+        if (cause == null && reason == SafetyReason.SYNCING && isLagging) {
+            cause = states.alarm(); // an alarm holds synchronisation up
+        }
         String step = advice.nextStep(reason);
         if (reason == SafetyReason.MESSAGES_AWAY) {
             List<String> nodes = names(queue.nodesWithMissingMessages());
@@ -213,8 +216,7 @@ final class QueueProblems {
         } else if (reason == SafetyReason.MESSAGES_AWAY) {
             return report.missing() == 0 ? "" : " It lacks about " + messages(report.missing()) + ".";
         }
-        return (report.behind() == 0 ? "" : " A mirror lacks " + messages(report.behind()) + ".")
-                + (report.detail() == null ? "" : " The synchronisation is paused: " + report.detail() + ".");
+        return report.behind() == 0 ? "" : " A mirror lacks " + messages(report.behind()) + ".";
     }
 
     private static String messages(long count) {
