@@ -266,6 +266,9 @@ class UpgradeIT {
         if (newFlags.contains("diagnosis_silences")) {
             assertThat(cluster.ctl(1, "set_silence", QUORUM, "growing").err())
                     .contains("diagnosis_silences is disabled");
+        } else {
+            expectReasonOfSilence();
+            cluster.useProgramsOf(PRESENT);
         }
         if (newFlags.contains("mqtt")) {
             try (MqttScenario mqtt = new MqttScenario()) {
@@ -293,6 +296,24 @@ class UpgradeIT {
         // An old CLI and an old admin at a new node, and a new admin at an old node.
         assertThat(cluster.get("/api/timeline?last=1000").findValuesAsString("summary"))
                 .containsOnlyOnce("save vhost through1", "save policy through1 in /", "save policy through3 in /");
+    }
+
+    /** Node 3 must not take a silence of one reason for one of all reasons. */
+    private void expectReasonOfSilence() throws Exception {
+        try (Connection connection = cluster.connect(3)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("silenced", true, false, false, Map.of("x-max-length", 0));
+            ctl(PRESENT, 1, "set_silence", "silenced", "discarding:expired");
+            channel.basicPublish("", "silenced", null, new byte[1]);
+
+            assertThat(cluster.ctl(3, "set_silence", "silenced", "discarding:maxlen").err())
+                    .contains("must be one of");
+            assertThat(ctl(former, 3, "list_silences")).contains("silenced\tdiscarding:expired");
+            await().until(() ->
+                    cluster.get("/api/diagnoses").at("/discards/items").toString().contains("\"silenced\""));
+            ctl(former, 1, "clear_silence", "silenced", "discarding:expired");
+            channel.queueDelete("silenced");
+        }
     }
 
     /** A new node must not store a policy that node 3 would misread, whether it is set or imported. */
