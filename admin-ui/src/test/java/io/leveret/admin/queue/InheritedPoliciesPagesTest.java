@@ -30,7 +30,7 @@ class InheritedPoliciesPagesTest extends WithoutBrowserTest {
         NODE.shows("/queues", List.of(unsynchronised("deep", "ha-all", "x", "y"), unsynchronised("flat")));
         logIn("guest", "pw");
 
-        assertThat(get("/queues").body()).contains(">&lt;top&gt;</a> + <a", ">ha-all</a> + <a", ">2 more<", ">flat<");
+        assertThat(get("/queues").body()).contains(">&lt;top&gt;</a> + <a", ">ha-all</a> + <a", ">2\u00a0more<", ">flat<");
         assertThat(get("/queues?in=%2F&policy=y").body())
                 .contains(">deep<", "Policy y 1")
                 .doesNotContain(">flat<");

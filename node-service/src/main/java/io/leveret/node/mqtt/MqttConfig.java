@@ -35,11 +35,10 @@ public record MqttConfig(
     public static final int MAX_PACKET_BYTES = 268_435_455;
 
     String escape(String topic) {
-        return isSparkplug ? Topics.escapeSparkplug(topic) : topic;
+        return Topics.escape(topic, isSparkplug);
     }
 
     String toTopic(String routingKey) {
-        String topic = Topics.toTopic(routingKey);
-        return isSparkplug ? Topics.unescapeSparkplug(topic) : topic;
+        return Topics.toTopic(routingKey, isSparkplug);
     }
 }

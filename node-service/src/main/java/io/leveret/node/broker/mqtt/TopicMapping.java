@@ -5,7 +5,7 @@ public record TopicMapping(boolean isEnabled, String exchange, boolean isSparkpl
     public static final TopicMapping DISABLED = new TopicMapping(false, "amq.topic", false);
 
     public String escape(String topic) {
-        return isSparkplug ? Topics.escapeSparkplug(topic) : topic;
+        return Topics.escape(topic, isSparkplug);
     }
 
     public String toKey(String filter) {
@@ -13,7 +13,7 @@ public record TopicMapping(boolean isEnabled, String exchange, boolean isSparkpl
     }
 
     public String toTopic(String key) {
-        return isSparkplug ? Topics.unescapeSparkplug(Topics.toTopic(key)) : Topics.toTopic(key);
+        return Topics.toTopic(key, isSparkplug);
     }
 
     public String toFilter(String bindingKey) {

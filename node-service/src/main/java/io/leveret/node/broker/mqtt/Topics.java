@@ -24,6 +24,15 @@ public final class Topics {
         return routingKey.replace('.', '/');
     }
 
+    public static String toTopic(String routingKey, boolean isSparkplug) {
+        return isSparkplug ? unescapeSparkplug(toTopic(routingKey)) : toTopic(routingKey);
+    }
+
+    /** Prepares a topic or filter for validation and mapping. */
+    public static String escape(String topic, boolean isSparkplug) {
+        return isSparkplug ? escapeSparkplug(topic) : topic;
+    }
+
     /** Whether the standard hides a topic from a filter: a leading wildcard does not match a leading {@code $}. */
     public static boolean isHidden(String routingKey, String bindingKey) {
         return routingKey.startsWith("$") && (bindingKey.startsWith("#") || bindingKey.startsWith("*"));
