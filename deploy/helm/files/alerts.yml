@@ -54,16 +54,6 @@ groups:
             They lagged, so messages were briefly on fewer disks than the policy asks for. Look for CPU throttling, long
             GC pauses, a slow disk or packet loss on that node. ha-min-in-sync sets how many copies a confirm needs.
 
-      - alert: LeveretCommitsStalled
-        expr: leveret_queue_commit_stall_seconds > 15
-        for: 30s
-        labels: {severity: critical}
-        annotations:
-          summary: "A queue on {{ $labels.instance }} confirms nothing"
-          description: >-
-            A mirror does not respond, and the cluster cannot remove it from the in-sync set. Check that most nodes run,
-            reach each other, and can write to their disks.
-
       - alert: LeveretLossyPromotion
         expr: increase(leveret_promotions_total{kind=~"unclean|forced"}[15m]) > 0
         labels: {severity: critical}
@@ -81,15 +71,6 @@ groups:
           summary: "{{ $value }} replicas of {{ $labels.job }} may have messages that their leaders lack"
           description: >-
             Start the nodes that are down. Do not reset them or delete their data, because that loses these messages.
-
-      - alert: LeveretCopyNotComplete
-        expr: leveret_standby_complete == 0
-        for: 30m
-        labels: {severity: warning}
-        annotations:
-          summary: "The passive vhost {{ $labels.vhost }} of {{ $labels.job }} still lacks the backlog"
-          description: >-
-            It is not a usable copy yet. "leveretctl passive status --queues" shows how many messages are waiting.
 
       - alert: LeveretCopySetAside
         expr: leveret_standby_messages_set_aside > 0
@@ -110,16 +91,6 @@ groups:
             Find the queue that grows. Add consumers, enlarge the volume, or give it a policy with inherit,
             max-length-bytes and overflow reject-publish.
 
-      - alert: LeveretSocketsRunningOut
-        expr: rabbitmq_process_open_tcp_sockets / rabbitmq_process_max_tcp_sockets > 0.8
-        for: 5m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} will soon accept no more clients"
-          description: >-
-            Find the application that leaks connections with "rabbitmqctl list_connections user peer_host", or raise the
-            limit of open files.
-
       # The remaining rules are generated from ProblemKind: see CONTRIBUTING.md. Each reads the list of problems, so that
       # silences apply. Its other metrics add labels, or stand in on a node that has no list.
 
@@ -132,7 +103,7 @@ groups:
           summary: "{{ $labels.job }}: The cluster has no majority and is paused"
           description: >-
             Start the nodes that are down, or repair the network between them.
-            "leveretctl problems" has the evidence. See docs/operating/partitions.md.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md#force_boot-run-without-a-majority.
 
       - alert: LeveretNodeDown
         expr: >-
@@ -156,7 +127,7 @@ groups:
           summary: "The disk of {{ $labels.instance }} is not responding"
           description: >-
             Check the storage and the kernel's log. The node resumes when the disk responds.
-            "leveretctl problems" has the evidence. See docs/operating/alarms.md.
+            "leveretctl problems" has the evidence. See docs/operating/alarms.md#hanging-disk.
 
       - alert: LeveretNodePaused
         expr: >-
@@ -179,7 +150,7 @@ groups:
           summary: "{{ $labels.job }}: {{ $value }} pairs of nodes cannot reach each other"
           description: >-
             Repair the network between the nodes.
-            "leveretctl problems" has the evidence. See docs/operating/partitions.md.
+            "leveretctl problems" has the evidence. See docs/operating/partitions.md#partial-partitions.
 
       - alert: LeveretMemoryAlarm
         expr: >-
@@ -191,7 +162,7 @@ groups:
           summary: "Memory alarm on {{ $labels.instance }}: publishers are blocked"
           description: >-
             Consume or purge long queues, close leaked connections, or give the node more memory.
-            "leveretctl problems" has the evidence. See docs/operating/alarms.md.
+            "leveretctl problems" has the evidence. See docs/operating/alarms.md#memory-and-disk-alarms.
 
       - alert: LeveretDiskAlarm
         expr: >-
@@ -203,7 +174,7 @@ groups:
           summary: "Disk alarm on {{ $labels.instance }}: publishers are blocked"
           description: >-
             Enlarge the volume, or consume or purge long queues. Delete no file in the data directory.
-            "leveretctl problems" has the evidence. See docs/operating/alarms.md.
+            "leveretctl problems" has the evidence. See docs/operating/alarms.md#memory-and-disk-alarms.
 
       - alert: LeveretAuthBackendDown
         expr: >-
@@ -215,7 +186,7 @@ groups:
           summary: "{{ $labels.instance }} cannot use an authentication backend"
           description: >-
             Start the backend's server, or repair the network to it.
-            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.
+            "leveretctl problems" has the evidence. See docs/operating/authentication.md#when-a-backend-is-down.
 
       - alert: LeveretCertificateExpiring
         expr: >-
@@ -225,8 +196,8 @@ groups:
         annotations:
           summary: "A certificate of {{ $labels.instance }} needs renewal"
           description: >-
-            Replace the certificate's files. The node reloads them.
-            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.
+            Replace the certificate and its key. The node reloads the files, or logs why it cannot.
+            "leveretctl problems" has the evidence. See docs/operating/security.md#tls.
 
       - alert: LeveretCertificateExpiring
         expr: >-
@@ -236,8 +207,20 @@ groups:
         annotations:
           summary: "A certificate of {{ $labels.instance }} needs renewal"
           description: >-
-            Replace the certificate's files. The node reloads them.
-            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.
+            Replace the certificate and its key. The node reloads the files, or logs why it cannot.
+            "leveretctl problems" has the evidence. See docs/operating/security.md#tls.
+
+      - alert: LeveretSocketsRunningOut
+        expr: >-
+          rabbitmq_process_open_tcp_sockets / rabbitmq_process_max_tcp_sockets > 0.8
+          or on (job, instance) max without (kind, severity) (leveret_problems{kind="sockets_running_out"}) > 0
+        for: 5m
+        labels: {severity: warning, problem: sockets_running_out}
+        annotations:
+          summary: "{{ $labels.instance }} is running out of connections"
+          description: >-
+            Find and close leaked connections, or raise the limit of open files or connection_max.
+            "leveretctl problems" has the evidence. See docs/operating/alarms.md#file-descriptors.
 
       - alert: LeveretClockSkew
         expr: >-
@@ -248,7 +231,7 @@ groups:
           summary: "{{ $labels.job }}: The clocks of the nodes differ"
           description: >-
             Synchronise the clocks, for example with NTP.
-            "leveretctl problems" has the evidence. See docs/operating/clustering.md.
+            "leveretctl problems" has the evidence. See docs/operating/monitoring.md#clock-skew.
 
       - alert: LeveretQueuesLeaderless
         expr: >-
@@ -260,7 +243,7 @@ groups:
           summary: "{{ $labels.job }}: {{ $value }} queues are down"
           description: >-
             Start the nodes that led them.
-            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+            "leveretctl problems" has the evidence. See docs/operating/mirroring.md#availability-or-safety.
 
       - alert: LeveretQueuesBlocked
         expr: >-
@@ -268,10 +251,22 @@ groups:
         for: 1m
         labels: {severity: critical, problem: queue_blocked}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} queues refuse publishes"
+          summary: "{{ $labels.job }}: {{ $value }} queues are blocked"
           description: >-
             Synchronise or add mirrors, or lower ha-min-in-sync.
-            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+            "leveretctl problems" has the evidence. See docs/operating/mirroring.md#availability-or-safety.
+
+      - alert: LeveretCommitsStalled
+        expr: >-
+          count without () (leveret_queue_commit_stall_seconds > 15)
+          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="commits_stalled",cause!="no_majority"}) > 0
+        for: 30s
+        labels: {severity: critical, problem: commits_stalled}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues confirm nothing"
+          description: >-
+            Check that most nodes run, reach each other, and can write to their disks.
+            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#confirms-are-slow.
 
       - alert: LeveretQueuesIncomplete
         expr: >-
@@ -283,7 +278,7 @@ groups:
           summary: "{{ $labels.job }}: {{ $value }} queues may lack older messages"
           description: >-
             Start the nodes that have the messages, and keep their disks.
-            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+            "leveretctl problems" has the evidence. See docs/operating/mirroring.md#incomplete-queues.
 
       - alert: LeveretReplicasFaulty
         expr: >-
@@ -295,18 +290,18 @@ groups:
           summary: "{{ $labels.job }}: {{ $value }} queues have a faulty replica"
           description: >-
             Check the disk of the replica's node, and read the cause in its log.
-            "leveretctl problems" has the evidence. See docs/operating/alarms.md.
+            "leveretctl problems" has the evidence. See docs/operating/alarms.md#queue-faults-and-disk-corruption.
 
       - alert: LeveretQueuesAtRisk
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_at_risk",cause!="no_majority"}) > 0
+          max by (namespace, job, cause) (leveret_problems{kind="queue_at_risk",severity!="info",cause!="no_majority"}) > 0
         for: 5m
         labels: {severity: warning, problem: queue_at_risk}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} queues would not survive another failure"
+          summary: "{{ $labels.job }}: {{ $value }} queues are at risk"
           description: >-
             Stop no node until each queue has a mirror in sync that can take over.
-            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+            "leveretctl problems" has the evidence. See docs/operating/mirroring.md#safety-verdicts.
 
       - alert: LeveretMirrorsOutOfSync
         expr: >-
@@ -318,19 +313,30 @@ groups:
           summary: "{{ $labels.job }}: {{ $value }} queues have mirrors that are not synchronised"
           description: >-
             Synchronise them, or set ha-sync-mode to automatic.
-            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+            "leveretctl problems" has the evidence. See docs/operating/mirroring.md#synchronisation.
 
       - alert: LeveretMessagesSetAside
         expr: >-
           leveret_messages_set_aside > 0
-          or on (job, instance) max without (kind, severity) (leveret_problems{kind="messages_set_aside"}) > 0
+          or on (job, instance) max without (kind, severity) (leveret_problems{kind="messages_set_aside",severity!="info"}) > 0
         for: 5m
         labels: {severity: warning, problem: messages_set_aside}
         annotations:
           summary: "{{ $labels.instance }} has set messages aside"
           description: >-
             Restore or discard them.
-            "leveretctl problems" has the evidence. See docs/operating/recovery.md.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md#set-aside-messages.
+
+      - alert: LeveretMessagesSetAside
+        expr: >-
+          max without (kind, severity) (leveret_problems{kind="messages_set_aside",severity="critical"}) > 0
+        for: 5m
+        labels: {severity: critical, problem: messages_set_aside}
+        annotations:
+          summary: "{{ $labels.instance }} has set messages aside"
+          description: >-
+            Restore or discard them.
+            "leveretctl problems" has the evidence. See docs/operating/recovery.md#set-aside-messages.
 
       - alert: LeveretMessagesLost
         expr: >-
@@ -527,7 +533,7 @@ groups:
           summary: "{{ $labels.job }}: {{ $value }} passive vhosts do not replicate"
           description: >-
             Repair the connection to the active cluster. If that cluster is lost, promote this one.
-            "leveretctl problems" has the evidence. See docs/operating/active-passive.md.
+            "leveretctl problems" has the evidence. See docs/operating/active-passive.md#monitor-the-lag.
 
       - alert: LeveretReplicationLag
         expr: >-
@@ -538,8 +544,31 @@ groups:
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} passive vhosts lag"
           description: >-
-            Check the network to the active cluster, and this cluster's disks.
-            "leveretctl problems" has the evidence. See docs/operating/active-passive.md.
+            Check the network to the active cluster, and this cluster's disks and alarms.
+            "leveretctl problems" has the evidence. See docs/operating/active-passive.md#monitor-the-lag.
+
+      - alert: LeveretCopyNotComplete
+        expr: >-
+          count without () (leveret_standby_complete == 0)
+          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="passive_incomplete"}) > 0
+        for: 30m
+        labels: {severity: warning, problem: passive_incomplete}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} passive vhosts still lack the backlog"
+          description: >-
+            Wait while the number of waiting messages falls. Otherwise check this cluster's disks and alarms.
+            "leveretctl problems" has the evidence. See docs/operating/active-passive.md#monitor-the-lag.
+
+      - alert: LeveretActiveTwice
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="active_twice"}) > 0
+        for: 5m
+        labels: {severity: warning, problem: active_twice}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} vhosts are active in both clusters"
+          description: >-
+            Run 'passive follow' on the cluster that should be passive. If both are to stay active, run 'passive forget' on the promoted one.
+            "leveretctl problems" has the evidence. See docs/operating/active-passive.md#status-of-the-active-cluster.
 
       - alert: LeveretBridgeDown
         expr: >-
@@ -551,7 +580,7 @@ groups:
           summary: "{{ $labels.job }}: {{ $value }} shovels or federation links are down"
           description: >-
             Correct the definition, or start the other broker. Messages wait at the source.
-            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.
+            "leveretctl problems" has the evidence. See docs/operating/shovels.md#status.
 
       - alert: LeveretBridgeBlocked
         expr: >-
@@ -563,4 +592,4 @@ groups:
           summary: "{{ $labels.job }}: {{ $value }} shovels or federation links cannot deliver"
           description: >-
             Make room at the destination, or end its alarm.
-            "leveretctl problems" has the evidence. See docs/operating/monitoring.md.
+            "leveretctl problems" has the evidence. See docs/operating/shovels.md#refused-messages.

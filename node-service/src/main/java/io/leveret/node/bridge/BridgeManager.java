@@ -92,7 +92,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
     private boolean isServing;
     private volatile boolean hasPlannedBridges;
     private final LongAdder transferred = new LongAdder();
-    private volatile List<BridgePlan.Kind> unplannedKinds = List.of();
+    private volatile List<Plans.Failure> planningFailures = List.of();
     /** The timer that resumes a migration's suspended bridges; null if they are not suspended. */
     private @Nullable Cancellable resumeTimer;
 
@@ -128,7 +128,13 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
 
     /** Returns the kind of each bridge definition in the cluster that could not be turned into a runnable plan. */
     public List<BridgePlan.Kind> unplannedKinds() {
-        return unplannedKinds;
+        return planningFailures.stream()
+                .map(failure -> failure.subject().bridgeKind())
+                .toList();
+    }
+
+    public List<Plans.Failure> planningFailures() {
+        return planningFailures;
     }
 
     /** Returns the number of messages that this node has transferred, including those of stopped bridges. */
@@ -250,9 +256,7 @@ public final class BridgeManager implements MetadataListener, MajorityListener, 
         ClusterImage image = assignment.image();
         Plans plans = Plans.of(image, planners);
         failureLog.logNewFailures(plans);
-        unplannedKinds = plans.failures().stream()
-                .map(failure -> failure.subject().bridgeKind())
-                .toList();
+        planningFailures = List.copyOf(plans.failures());
         Map<String, BridgePlan> desired = plans.byTask();
         hasPlannedBridges =
                 !desired.isEmpty() || image.tasks().keySet().stream().anyMatch(BridgeAssignment::isBridgeTask);

@@ -29,6 +29,7 @@ public final class BridgeProgress {
      * @param isIdle whether there is nothing to transfer: no consumer is waiting, or the source queue does not exist
      * @param remaining the number of messages still to transfer; negative unless the bridge feeds a passive cluster
      * @param caughtUpToMillis the time, in epoch milliseconds, up to which all publishes were transferred; 0 if unknown
+     * @param troubleSinceMillis when the bridge became down or blocked, regardless of reconnects; 0 if it is neither
      */
     public record Snapshot(
             State state,
@@ -42,7 +43,8 @@ public final class BridgeProgress {
             long unroutable,
             boolean isIdle,
             long remaining,
-            long caughtUpToMillis) {
+            long caughtUpToMillis,
+            long troubleSinceMillis) {
         /** Returns whether the bridge is not running because of a failure that needs an operator's attention. */
         public boolean isDown() {
             return state != State.RUNNING && reason != null && !isIdle;
@@ -75,6 +77,7 @@ public final class BridgeProgress {
     private boolean isIdle;
     private long remaining = -1;
     private long caughtUpToMillis;
+    private long troubleSinceMillis;
     private @Nullable String stallReason;
     private volatile int unackedCount;
     private volatile Snapshot snapshot;
@@ -86,6 +89,16 @@ public final class BridgeProgress {
     }
 
     private Snapshot buildSnapshot() {
+        Snapshot current = toSnapshot();
+        boolean hasTrouble = current.isDown() || current.isBlocked();
+        if (hasTrouble == (troubleSinceMillis != 0)) {
+            return current;
+        }
+        troubleSinceMillis = hasTrouble ? clock.currentTimeMillis() : 0;
+        return toSnapshot();
+    }
+
+    private Snapshot toSnapshot() {
         return new Snapshot(
                 state,
                 sinceMillis,
@@ -98,7 +111,8 @@ public final class BridgeProgress {
                 unroutable,
                 isIdle,
                 remaining,
-                caughtUpToMillis);
+                caughtUpToMillis,
+                troubleSinceMillis);
     }
 
     Snapshot snapshot() {

@@ -41,6 +41,15 @@ public final class AcceptLimit {
         return Math.max(1, maxFiles - Math.min(MAX_RESERVED_DESCRIPTORS, maxFiles / 2));
     }
 
+    public long limit() {
+        return maxSockets;
+    }
+
+    /** Returns the number of client sockets, including those that have not logged in. */
+    public synchronized long count() {
+        return socketCount;
+    }
+
     synchronized void add(Channel listener) {
         listeners.add(listener);
         listener.config().setAutoRead(socketCount < maxSockets);

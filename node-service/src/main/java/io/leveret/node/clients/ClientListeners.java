@@ -46,7 +46,7 @@ public final class ClientListeners {
     private final Set<Suspension> suspensions = ConcurrentHashMap.newKeySet();
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-    AcceptLimit acceptLimit() {
+    public AcceptLimit acceptLimit() {
         return acceptLimit;
     }
 

@@ -1,5 +1,6 @@
 package io.leveret.node.crosscluster;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.leveret.model.view.StandbyView;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ public record RemoteClusterStatus(String vhost, String cluster, boolean isActive
                         .map(RemoteClusterStatus::toFollowerView)
                         .toList(),
                 latest.values().stream()
-                        .filter(status -> status.isActive && status.ageMillis() < SILENCE_TIMEOUT_MILLIS)
+                        .filter(RemoteClusterStatus::isActiveNow)
                         .findFirst()
                         .map(status -> dualActiveWarning(view.vhost(), status.follower.name()))
                         .orElse(null));
@@ -45,6 +46,12 @@ public record RemoteClusterStatus(String vhost, String cluster, boolean isActive
     static String dualActiveWarning(String vhost, String remoteName) {
         return "vhost '" + vhost + "' is active both here and in the other cluster (" + remoteName
                 + "), so their messages diverge. Run 'passive follow' on the cluster that should be passive";
+    }
+
+    /** Whether the remote cluster has recently reported the vhost as active. */
+    @JsonIgnore
+    public boolean isActiveNow() {
+        return isActive && ageMillis() < SILENCE_TIMEOUT_MILLIS;
     }
 
     private long ageMillis() {

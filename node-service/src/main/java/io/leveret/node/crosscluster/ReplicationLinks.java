@@ -60,11 +60,16 @@ public final class ReplicationLinks extends VhostTaskManager<ReplicationLink> {
         Map<String, Long> counts = new TreeMap<>();
         for (SetAsideQueue queue :
                 Objects.requireNonNullElse(services.setAside().listWithTimeout(), List.<SetAsideQueue>of())) {
-            if (queue.queue() != null && queue.id().startsWith(LocalVhost.SET_ASIDE_PREFIX)) {
+            if (queue.queue() != null && hasSetAside(queue)) {
                 counts.merge(queue.queue().name().vhost().value(), queue.messages(), Long::sum);
             }
         }
         return counts;
+    }
+
+    /** Whether it was a replication link that set these messages aside. */
+    public static boolean hasSetAside(SetAsideQueue entry) {
+        return entry.id().startsWith(LocalVhost.SET_ASIDE_PREFIX);
     }
 
     /** Builds a vhost's replication status from the cluster metadata alone, for when the link's node is down. */

@@ -78,6 +78,12 @@ public final class DiskSpaceMonitor implements AutoCloseable {
         return limitBytes;
     }
 
+    /** The free space at which a raised alarm clears. */
+    public long clearBytes() {
+        long limit = limitBytes;
+        return limit + limit / 10;
+    }
+
     public boolean isLow() {
         return isLow;
     }
@@ -98,7 +104,7 @@ public final class DiskSpaceMonitor implements AutoCloseable {
         readFailure.resolve("the free disk space can be read again");
         long limit = limitBytes;
         boolean wasLow = isLow;
-        boolean isNowLow = wasLow ? freeBytes < limit + limit / 10 : freeBytes < limit;
+        boolean isNowLow = wasLow ? freeBytes < clearBytes() : freeBytes < limit;
         if (isNowLow != wasLow) {
             isLow = isNowLow;
             LOG.warn("disk alarm {}: {} bytes free, limit {}", isNowLow ? "set" : "cleared", freeBytes, limit);

@@ -94,6 +94,10 @@ public final class DiskStallDetector implements AutoCloseable {
         return operation;
     }
 
+    public Duration deadline() {
+        return Duration.ofNanos(deadlineNanos);
+    }
+
     public boolean isStalled() {
         return isStalled;
     }

@@ -205,7 +205,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     faultHandler);
             ProblemSources.register(components);
             healer = new PartitionHealer(store, transport, components.peerLinks, components.timeline, loops.next());
-            addOptionalProtocols(handshakePool);
+            addOptionalProtocols(handshakePool, tls);
             stallHandler = new DiskStallHandler(store, components.alarms);
             if (!config.isSafeMode()) { // safe mode skips events, because routing them uses bindings and policies
                 store.setOwnChangeListener(new DefinitionEvents(components.events, eventPool)::onChanged);
@@ -218,9 +218,16 @@ final class Broker implements MemberCommands.OpenBroker {
         }
     }
 
-    private void addOptionalProtocols(WorkerPool handshakePool) {
-        Function<TlsFiles, TlsMaterial> tlsLoader =
-                files -> register(new TlsFileWatcher(files, faultHandler)).material();
+    private void addOptionalProtocols(WorkerPool handshakePool, @Nullable TlsMaterial nodeTls) {
+        if (nodeTls != null) {
+            components.tlsMaterials.add(nodeTls);
+        }
+        Function<TlsFiles, TlsMaterial> tlsLoader = files -> {
+            TlsMaterial material =
+                    register(new TlsFileWatcher(files, faultHandler)).material();
+            components.tlsMaterials.add(material);
+            return material;
+        };
         settings.stomp(handshakePool, tlsLoader).forEach(components.clients::addProtocol);
         settings.mqtt(components.mqtt, store, handshakePool, tlsLoader).forEach(components.clients::addProtocol);
         MqttSettings mqtt = config.mqtt();

@@ -43,6 +43,7 @@ import io.leveret.node.control.definitions.LocalDefinitions;
 import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.migration.MigrationDefinitionSync;
 import io.leveret.node.control.problems.ProblemCollector;
+import io.leveret.node.control.spi.ConnectionUsage;
 import io.leveret.node.control.spi.ListenerControl;
 import io.leveret.node.control.spi.LocalLeaders;
 import io.leveret.node.control.timeline.MoveRecorder;
@@ -75,10 +76,12 @@ import io.leveret.node.server.coordination.ClusterUsage;
 import io.leveret.node.server.coordination.ConnectionEvictor;
 import io.leveret.node.server.coordination.LinkMonitor;
 import io.leveret.node.setaside.SetAsideStore;
+import io.leveret.node.tls.TlsMaterial;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /** Creates and wires the components that serve clients and the control API. {@link Broker} starts them in order. */
@@ -135,6 +138,9 @@ final class BrokerComponents {
     final ListenerControl listeners;
     final LocalDefinitions definitions;
     final SerialExecutor controlExecutor;
+    /** The loaded TLS files of the node, and of each listener that has its own. */
+    final List<TlsMaterial> tlsMaterials = new CopyOnWriteArrayList<>();
+
     final ClusterPlanner planner = new ClusterPlanner();
     final MessagePool pool = new MessagePool(this::poolBytes);
 
@@ -301,6 +307,10 @@ final class BrokerComponents {
                         deps.randomness(),
                         deps.replicas().context().totals::evictionCause),
                 faultHandler);
+    }
+
+    ConnectionUsage connectionUsage() {
+        return new ConnectionUsage(clients.connections()::size, clients.limits().maxConnections());
     }
 
     PeerControlClient newPeerClient() {

@@ -71,7 +71,6 @@ import io.leveret.node.control.resource.cluster.SafetyResource;
 import io.leveret.node.control.resource.cluster.ServiceHealthResource;
 import io.leveret.node.control.resource.cluster.TimelineResource;
 import io.leveret.node.control.spi.AlarmControl;
-import io.leveret.node.control.spi.ConnectionUsage;
 import io.leveret.node.control.spi.ListenerCertificates;
 import io.leveret.node.control.spi.ListenerControl;
 import io.leveret.node.control.spi.LocalLeaders;
@@ -173,7 +172,7 @@ final class ControlApi {
         new TimelineResource(running(broker -> broker.timeline)).addTo(routes);
         mirrorSync.addTo(routes);
         new HealthResource(resources, clock, certificates).addTo(routes);
-        new ServiceHealthResource(resources, running(ControlApi::connectionUsage), targetClusterSize, listeners)
+        new ServiceHealthResource(resources, running(BrokerComponents::connectionUsage), targetClusterSize, listeners)
                 .addTo(routes);
         new ConnectionResource(resources, running(broker -> broker.clients.connections()::closeConnection))
                 .addTo(routes);
@@ -255,10 +254,5 @@ final class ControlApi {
             }
             return component.apply(broker);
         };
-    }
-
-    private static ConnectionUsage connectionUsage(BrokerComponents broker) {
-        return new ConnectionUsage(
-                broker.clients.connections()::size, broker.clients.limits().maxConnections());
     }
 }

@@ -30,6 +30,12 @@ final class FlowCollector {
     /** Omits the queues that this node does not lead, or for which the reader returns null. */
     static <T> CompletionStage<Map<QueueName, T>> collect(
             LocalReplicas replicas, Collection<QueuePlacement> queues, Function<QueueLeader, @Nullable T> reader) {
+        return collectFromLeaderships(replicas, queues, leadership -> reader.apply(leadership.queue()));
+    }
+
+    /** Like {@link #collect}, for a reader that needs the state of the replication. */
+    static <T> CompletionStage<Map<QueueName, T>> collectFromLeaderships(
+            LocalReplicas replicas, Collection<QueuePlacement> queues, Function<Leadership, @Nullable T> reader) {
         Map<SerialExecutor, List<Target>> byLoop = new HashMap<>();
         for (QueuePlacement queue : queues) {
             LocalReplica replica = replicas.replica(queue.incarnation());
@@ -50,9 +56,9 @@ final class FlowCollector {
         return CompletableFuture.allOf(tasks.toArray(CompletableFuture[]::new)).thenApply(ignored -> results);
     }
 
-    private static <T> void read(Target target, Function<QueueLeader, @Nullable T> reader, Map<QueueName, T> results) {
+    private static <T> void read(Target target, Function<Leadership, @Nullable T> reader, Map<QueueName, T> results) {
         Leadership leadership = target.replica().leadership(target.epoch());
-        T result = leadership == null ? null : reader.apply(leadership.queue());
+        T result = leadership == null ? null : reader.apply(leadership);
         if (result != null) {
             results.put(target.replica().name(), result);
         }

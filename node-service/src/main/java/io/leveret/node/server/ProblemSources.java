@@ -1,9 +1,27 @@
 package io.leveret.node.server;
 
+import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
+import io.leveret.model.problem.ProblemKind;
+import io.leveret.node.cluster.replication.leader.ReplicationStatus;
+import io.leveret.node.config.TlsSettings;
+import io.leveret.node.control.problems.AlarmProblems;
+import io.leveret.node.control.problems.AuthBackendProblems;
 import io.leveret.node.control.problems.BacklogProblems;
+import io.leveret.node.control.problems.BridgeProblems;
+import io.leveret.node.control.problems.CertificateProblems;
 import io.leveret.node.control.problems.DiscardProblems;
+import io.leveret.node.control.problems.PassiveProblems;
 import io.leveret.node.control.problems.ProblemCollector;
+import io.leveret.node.control.problems.ReplicaProblems;
+import io.leveret.node.control.problems.SetAsideProblems;
+import io.leveret.node.control.problems.SocketProblems;
 import io.leveret.node.runtime.NodeClock;
+import io.leveret.node.tls.CertificateInUse;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** Registers the sources of the list of problems. */
 final class ProblemSources {
@@ -17,7 +35,42 @@ final class ProblemSources {
     }
 
     private static void addNodeSources(BrokerComponents broker, ProblemCollector problems) {
-        // Alarms, certificates, backends, replicas and bridges.
+        BrokerComponents.Dependencies deps = broker.deps;
+        NodeName node = deps.config().nodeName();
+        NodeClock clock = deps.clock();
+        TlsSettings tls = deps.config().tls();
+        problems.addLocal(
+                new AlarmProblems(node, broker.memoryMonitor, broker.diskMonitor, deps.diskStallDetector(), clock));
+        problems.addLocal(new AuthBackendProblems(node, broker.authenticator));
+        problems.addLocal(
+                new CertificateProblems(node, () -> certificates(broker), tls != null && tls.isClusterTls(), clock));
+        problems.addLocal(new SocketProblems(node, broker.clients.listeners().acceptLimit(), broker.connectionUsage()));
+        problems.addLocal(new SetAsideProblems(node, deps.setAside()));
+        problems.addLocal(new ReplicaProblems(deps.store(), deps.replicas(), () -> stalledLeaders(deps), clock));
+        problems.addLocal(new BridgeProblems(node, broker.bridges, () -> alarm(broker)));
+        problems.addLocal(new PassiveProblems(deps.store(), broker.links, broker.pairManager, clock));
+    }
+
+    private static List<CertificateInUse> certificates(BrokerComponents broker) {
+        return broker.tlsMaterials.stream()
+                .flatMap(material -> material.certificatesInUse().stream())
+                .toList();
+    }
+
+    private static CompletionStage<Map<QueueName, ReplicationStatus>> stalledLeaders(
+            BrokerComponents.Dependencies deps) {
+        return FlowCollector.collectFromLeaderships(
+                deps.replicas(),
+                deps.store().cluster().placements().values(),
+                leadership -> leadership.statusIfStalled(ReplicaProblems.MAX_COMMIT_STALL));
+    }
+
+    private static @Nullable ProblemKind alarm(BrokerComponents broker) {
+        String reason = broker.clients.connections().alarmReason();
+        if (reason == null) {
+            return null;
+        }
+        return reason.contains("memory") ? ProblemKind.MEMORY_ALARM : ProblemKind.DISK_ALARM;
     }
 
     private static void addFlowSources(BrokerComponents broker, ProblemCollector problems) {

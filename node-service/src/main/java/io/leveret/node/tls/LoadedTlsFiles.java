@@ -11,7 +11,9 @@ import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -37,6 +39,7 @@ import org.springframework.core.NestedExceptionUtils;
  * cannot be resumed. The trust manager is null if no CA bundle is configured.
  */
 record LoadedTlsFiles(
+        TlsFiles files,
         SSLContext context,
         X509ExtendedKeyManager keyManager,
         @Nullable X509ExtendedTrustManager trustManager) {
@@ -49,7 +52,7 @@ record LoadedTlsFiles(
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     new X509ExtendedKeyManager[] {keyManager}, trust == null ? null : new TrustManager[] {trust}, null);
-            return new LoadedTlsFiles(context, keyManager, trust);
+            return new LoadedTlsFiles(files, context, keyManager, trust);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("cannot load the TLS files: " + Causes.describe(e), e);
         }
@@ -124,11 +127,32 @@ record LoadedTlsFiles(
 
     /** The leaf certificates that this node may present. */
     List<X509Certificate> certificates() {
+        return chains().map(chain -> chain[0]).toList();
+    }
+
+    /** Returns the presented chains, and the CAs that issued them. The other CAs of a bundle may well be unused. */
+    List<CertificateInUse> inUse() {
+        List<CertificateInUse> inUse = new ArrayList<>();
+        Path caFile = files.authorities();
+        chains().forEach(chain -> {
+            Stream.of(chain).forEach(cert -> inUse.add(new CertificateInUse(files.certificate(), cert)));
+            if (trustManager != null && caFile != null) {
+                // A renewed CA keeps its name, and its predecessor may still be in the bundle.
+                Stream.of(trustManager.getAcceptedIssuers())
+                        .filter(ca ->
+                                ca.getSubjectX500Principal().equals(chain[chain.length - 1].getIssuerX500Principal()))
+                        .max(Comparator.comparing(X509Certificate::getNotAfter))
+                        .ifPresent(ca -> inUse.add(new CertificateInUse(caFile, ca)));
+            }
+        });
+        return inUse;
+    }
+
+    private Stream<X509Certificate[]> chains() {
         return Stream.of("RSA", "RSASSA-PSS", "EC", "EdDSA")
                 .flatMap(type ->
                         Stream.of(Objects.requireNonNullElse(keyManager.getServerAliases(type, null), new String[0])))
-                .map(alias -> keyManager.getCertificateChain(alias)[0])
-                .toList();
+                .map(keyManager::getCertificateChain);
     }
 
     /** Summarises the certificates, so that an operator can compare them with the files. */

@@ -49,6 +49,11 @@ public final class TlsMaterial {
         return trustManager;
     }
 
+    /** The certificates whose expiry would make new connections fail. Reads no file. */
+    public List<CertificateInUse> certificatesInUse() {
+        return current.inUse();
+    }
+
     /** The DER-encoded leaf certificates that this node may currently present. */
     public List<byte[]> certificates() {
         List<byte[]> encoded = new ArrayList<>();

@@ -37,7 +37,7 @@ public enum ProblemKind {
     DISK_HANGING(define(CRITICAL, NODE)
             .title("The disk of {name} is not responding", "The disks of {count} nodes are not responding")
             .nextStep("Check the storage and the kernel's log. The node resumes when the disk responds.")
-            .manual("operating/alarms.md")
+            .manual("operating/alarms.md#hanging-disk")
             .alert("LeveretDiskHanging", ZERO)),
     NODE_PAUSED(define(CRITICAL, NODE)
             .title("{name} has no majority and is paused", "{count} nodes have no majority and are paused")
@@ -52,24 +52,30 @@ public enum ProblemKind {
     MEMORY_ALARM(define(CRITICAL, NODE)
             .title("Memory alarm on {name}: publishers are blocked", "Memory alarm on {count} nodes: publishers are blocked")
             .nextStep("Consume or purge long queues, close leaked connections, or give the node more memory.")
-            .manual("operating/alarms.md")
+            .manual("operating/alarms.md#memory-and-disk-alarms")
             .alert("LeveretMemoryAlarm", ofMinutes(1))),
     DISK_ALARM(define(CRITICAL, NODE)
             .title("Disk alarm on {name}: publishers are blocked", "Disk alarm on {count} nodes: publishers are blocked")
             .nextStep("Enlarge the volume, or consume or purge long queues. Delete no file in the data directory.")
-            .manual("operating/alarms.md")
+            .manual("operating/alarms.md#memory-and-disk-alarms")
             .alert("LeveretDiskAlarm", ZERO)),
     AUTH_BACKEND_DOWN(define(CRITICAL, NODE)
             .title("{name} cannot use an authentication backend", "{count} nodes cannot use an authentication backend")
             .nextStep("Start the backend's server, or repair the network to it.")
-            .manual("operating/monitoring.md")
+            .manual("operating/authentication.md#when-a-backend-is-down")
             .alert("LeveretAuthBackendDown", ofMinutes(2))),
     CERTIFICATE_EXPIRING(define(CRITICAL, NODE)
             .title("A certificate of {name} needs renewal", "Certificates of {count} nodes need renewal")
-            .nextStep("Replace the certificate's files. The node reloads them.")
-            .manual("operating/monitoring.md")
+            .nextStep("Replace the certificate and its key. The node reloads the files, or logs why it cannot.")
+            .manual("operating/security.md#tls")
             .orLower()
             .alert("LeveretCertificateExpiring", ZERO)),
+    SOCKETS_RUNNING_OUT(define(WARNING, NODE)
+            .title("{name} is running out of connections", "{count} nodes are running out of connections")
+            .nextStep("Find and close leaked connections, or raise the limit of open files or connection_max.")
+            .manual("operating/alarms.md#file-descriptors")
+            .visibleTo(Tag.MONITORING)
+            .alert("LeveretSocketsRunningOut", ofMinutes(5))),
     CLOCK_SKEW(define(WARNING, CLUSTER)
             .title("The clocks of the nodes differ")
             .nextStep("Synchronise the clocks, for example with NTP.")
@@ -87,6 +93,11 @@ public enum ProblemKind {
             .nextStep("Synchronise or add mirrors, or lower ha-min-in-sync.")
             .manual("operating/mirroring.md#availability-or-safety")
             .alert("LeveretQueuesBlocked", ofMinutes(1))),
+    COMMITS_STALLED(define(CRITICAL, QUEUE)
+            .title("Queue {name} confirms nothing", "{count} queues confirm nothing")
+            .nextStep("Check that most nodes run, reach each other, and can write to their disks.")
+            .manual("operating/troubleshooting.md#confirms-are-slow")
+            .alert("LeveretCommitsStalled", ofSeconds(30))),
     QUEUE_INCOMPLETE(define(CRITICAL, QUEUE)
             .title("Queue {name} may lack older messages", "{count} queues may lack older messages")
             .nextStep("Start the nodes that have the messages, and keep their disks.")
@@ -95,7 +106,7 @@ public enum ProblemKind {
     REPLICA_FAULTY(define(CRITICAL, QUEUE)
             .title("Queue {name} has a faulty replica", "{count} queues have a faulty replica")
             .nextStep("Check the disk of the replica's node, and read the cause in its log.")
-            .manual("operating/alarms.md")
+            .manual("operating/alarms.md#queue-faults-and-disk-corruption")
             .alert("LeveretReplicasFaulty", ofMinutes(2))),
     QUEUE_AT_RISK(define(WARNING, QUEUE)
             .title("Queue {name} is at risk", "{count} queues are at risk")
@@ -108,10 +119,12 @@ public enum ProblemKind {
             .nextStep("Synchronise them, or set ha-sync-mode to automatic.")
             .manual("operating/mirroring.md#synchronisation")
             .alert("LeveretMirrorsOutOfSync", ofMinutes(30))),
-    MESSAGES_SET_ASIDE(define(WARNING, NODE)
+    MESSAGES_SET_ASIDE(define(CRITICAL, NODE)
             .title("{name} has set messages aside", "{count} nodes have set messages aside")
             .nextStep("Restore or discard them.")
-            .manual("operating/recovery.md")
+            .manual("operating/recovery.md#set-aside-messages")
+            .orLower()
+            .visibleTo(Tag.MONITORING)
             .alert("LeveretMessagesSetAside", ofMinutes(5))),
 
     // The flow of messages
@@ -191,25 +204,37 @@ public enum ProblemKind {
     PASSIVE_LINK_DOWN(define(CRITICAL, VHOST)
             .title("The passive vhost {name} does not replicate", "{count} passive vhosts do not replicate")
             .nextStep("Repair the connection to the active cluster. If that cluster is lost, promote this one.")
-            .manual("operating/active-passive.md")
+            .manual("operating/active-passive.md#monitor-the-lag")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretReplicationLinkDown", ofMinutes(2))),
     PASSIVE_LAG(define(WARNING, VHOST)
             .title("The passive vhost {name} lags", "{count} passive vhosts lag")
-            .nextStep("Check the network to the active cluster, and this cluster's disks.")
-            .manual("operating/active-passive.md")
+            .nextStep("Check the network to the active cluster, and this cluster's disks and alarms.")
+            .manual("operating/active-passive.md#monitor-the-lag")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretReplicationLag", ofMinutes(5))),
+    PASSIVE_INCOMPLETE(define(WARNING, VHOST)
+            .title("The passive vhost {name} still lacks the backlog", "{count} passive vhosts still lack the backlog")
+            .nextStep("Wait while the number of waiting messages falls. Otherwise check this cluster's disks and alarms.")
+            .manual("operating/active-passive.md#monitor-the-lag")
+            .visibleTo(Tag.MONITORING)
+            .alert("LeveretCopyNotComplete", ofMinutes(30))),
+    ACTIVE_TWICE(define(WARNING, VHOST)
+            .title("Vhost {name} is active in both clusters", "{count} vhosts are active in both clusters")
+            .nextStep("Run 'passive follow' on the cluster that should be passive. If both are to stay active, run 'passive forget' on the promoted one.")
+            .manual("operating/active-passive.md#status-of-the-active-cluster")
+            .visibleTo(Tag.MONITORING)
+            .alert("LeveretActiveTwice", ofMinutes(5))),
     BRIDGE_DOWN(define(WARNING, BRIDGE)
-            .title("{name} is down", "{count} shovels or federation links are down")
+            .title("Bridge {name} is down", "{count} shovels or federation links are down")
             .nextStep("Correct the definition, or start the other broker. Messages wait at the source.")
-            .manual("operating/monitoring.md")
+            .manual("operating/shovels.md#status")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretBridgeDown", ofMinutes(5))),
     BRIDGE_BLOCKED(define(WARNING, BRIDGE)
-            .title("{name} cannot deliver", "{count} shovels or federation links cannot deliver")
+            .title("Bridge {name} cannot deliver", "{count} shovels or federation links cannot deliver")
             .nextStep("Make room at the destination, or end its alarm.")
-            .manual("operating/monitoring.md")
+            .manual("operating/shovels.md#refused-messages")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretBridgeBlocked", ofMinutes(10))),
 

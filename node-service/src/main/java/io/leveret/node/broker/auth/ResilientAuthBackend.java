@@ -49,6 +49,7 @@ public final class ResilientAuthBackend implements AuthBackend {
 
     private volatile @Nullable BackendUnavailableException outage;
     private volatile @Nullable Failure lastFailure;
+    private volatile long failingSinceMillis;
     private volatile long lastProbeNanos;
     private volatile boolean isProbeSlow;
     private volatile boolean isClosed;
@@ -173,10 +174,17 @@ public final class ResilientAuthBackend implements AuthBackend {
     }
 
     private void recordResult(@Nullable Throwable error) {
+        recordStartOfFailure(error);
         Failure previous = lastFailure;
         lastFailure = error == null ? null : new Failure(toUnavailable(error).reason(), clock.nanoTime());
         if (error != null && (previous == null || clock.nanoTime() - lastProbeNanos >= TICK_NANOS)) {
             probe();
+        }
+    }
+
+    private void recordStartOfFailure(@Nullable Throwable error) {
+        if (error != null && failureReason() == null) {
+            failingSinceMillis = clock.currentTimeMillis();
         }
     }
 
@@ -191,6 +199,7 @@ public final class ResilientAuthBackend implements AuthBackend {
     }
 
     private boolean onProbeCompleted(@Nullable Throwable error) {
+        recordStartOfFailure(error);
         BackendUnavailableException previous = outage;
         BackendUnavailableException newOutage = error == null ? null : toUnavailable(error);
         if (previous != null && newOutage == null) {
@@ -245,6 +254,11 @@ public final class ResilientAuthBackend implements AuthBackend {
         return failure != null && clock.nanoTime() - failure.atNanos() < UNHEALTHY_NANOS
                 ? "its last request failed: " + failure.reason()
                 : null;
+    }
+
+    /** Returns when the backend became unhealthy. Valid only while there is a {@link #failureReason}. */
+    public long failingSinceMillis() {
+        return failingSinceMillis;
     }
 
     /** Returns the number of logins and access checks, excluding cache hits and coalesced calls. */

@@ -4,6 +4,9 @@ import io.leveret.model.problem.ObjectType;
 import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.problem.ProblemSeverity;
 import io.leveret.model.view.DiagnosisKind;
+import io.leveret.node.control.problems.PassiveProblems;
+import io.leveret.node.control.problems.ReplicaProblems;
+import io.leveret.node.control.problems.SocketProblems;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +39,10 @@ final class AlertRules {
             Map.entry("LeveretReplicasFaulty", "leveret_replicas_faulty > 0"),
             Map.entry("LeveretMessagesSetAside", "leveret_messages_set_aside > 0"),
             Map.entry("LeveretReplicationLinkDown", "leveret_standby_link_down == 1"),
-            Map.entry("LeveretReplicationLag", "count without () (leveret_standby_lag_seconds > 30)"),
+            Map.entry("LeveretReplicationLag", "count without () (leveret_standby_lag_seconds > %d)".formatted(PassiveProblems.MAX_LAG.toSeconds())),
+            Map.entry("LeveretCopyNotComplete", "count without () (leveret_standby_complete == 0)"),
+            Map.entry("LeveretCommitsStalled", "count without () (leveret_queue_commit_stall_seconds > %d)".formatted(ReplicaProblems.MAX_COMMIT_STALL.toSeconds())),
+            Map.entry("LeveretSocketsRunningOut", "rabbitmq_process_open_tcp_sockets / rabbitmq_process_max_tcp_sockets > " + SocketProblems.MAX_USAGE),
             Map.entry("LeveretBridgeDown", "(leveret_bridges_down > 0 or leveret_cluster_bridges_invalid > 0)"),
             Map.entry("LeveretBridgeBlocked", "leveret_bridges_blocked > 0"));
 

@@ -40,6 +40,7 @@ import io.leveret.node.cluster.replication.core.copy.QueueMode;
 import io.leveret.node.cluster.replication.flow.MirrorWindows;
 import io.leveret.node.cluster.replication.storage.CoalescingTimer;
 import io.leveret.node.cluster.replication.storage.ReplicaDisk;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -307,6 +308,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
         streams.flush(); // first, or buffered events would be charged to the node's next session
         windows.remove(node);
         core.onDisconnected(node);
+    }
+
+    /** Returns the status, or null unless events have waited for a commit for longer than the limit. */
+    public @Nullable ReplicationStatus statusIfStalled(Duration limit) {
+        return statusReporter.commitStallTime().compareTo(limit) > 0 ? status() : null;
     }
 
     public ReplicationStatus status() {

@@ -9,6 +9,7 @@ import io.leveret.node.cluster.replication.core.LeaderCore;
 import io.leveret.node.cluster.replication.core.MirrorSession;
 import io.leveret.node.cluster.replication.core.ReplicaState;
 import io.leveret.node.cluster.replication.flow.MirrorWindows;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -35,6 +36,12 @@ final class ReplicationStatusReporter {
 
     void sampleCommits(long nowNanos) {
         commitTracker.sample(nowNanos, core.committed(), core.state().tailSize() > 0);
+    }
+
+    Duration commitStallTime() {
+        long now = context.clock.nanoTime();
+        sampleCommits(now);
+        return commitTracker.stallTime(now);
     }
 
     ReplicationStatus status() {
