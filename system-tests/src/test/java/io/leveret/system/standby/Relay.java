@@ -10,17 +10,20 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
-/** The network between two sites: it passes TCP connections on to some ports, and can fall silent. */
-final class Relay implements AutoCloseable {
+/** The network between two sites: it passes TCP connections on to some ports, and can be slow or fall silent. */
+public final class Relay implements AutoCloseable {
     private final List<ServerSocket> listeners = new ArrayList<>();
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean isCut;
+    private volatile int bytesPerSecond;
 
-    Relay(List<Integer> targets) throws IOException {
+    public Relay(List<Integer> targets) throws IOException {
         for (int target : targets) {
             ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
             listeners.add(listener);
@@ -28,13 +31,18 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    List<Integer> ports() {
+    public List<Integer> ports() {
         return listeners.stream().map(ServerSocket::getLocalPort).toList();
     }
 
     /** How many bytes have passed, in both directions. */
     long bytes() {
         return bytes.get();
+    }
+
+    /** Limits each direction of each connection to this rate. 0 removes the limit. */
+    public void throttle(int rate) {
+        bytesPerSecond = rate;
     }
 
     /** Drops all bytes from now on, and tells nobody. */
@@ -72,6 +80,10 @@ final class Relay implements AutoCloseable {
                 if (!isCut) {
                     to.getOutputStream().write(buffer, 0, count);
                     bytes.addAndGet(count);
+                }
+                int rate = bytesPerSecond;
+                if (rate > 0) {
+                    LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(count) / rate);
                 }
             }
             return null;
