@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Creates each problem of a queue's flow with real clients, and finds its diagnosis in a browser, the API and the CLI. */
+/** Diagnoses real clients with the default period, before and after a failover, and leaves healthy queues alone. */
 @Tag("browser")
 class FlowDiagnosisIT {
     private static final Duration PATIENCE = Duration.ofMinutes(8);
@@ -132,9 +132,9 @@ class FlowDiagnosisIT {
     }
 
     private void findThemEverywhere() throws Exception {
-        operator.opens("/");
+        operator.opens("/problems");
         operator.reads(
-                "#diagnoses",
+                "#problems",
                 "its only consumer has prefetch 1",
                 "no consumer for ",
                 CLIENT + " has held 47 messages for ",
@@ -145,8 +145,7 @@ class FlowDiagnosisIT {
             for (String type : TYPES) {
                 String queue = problem.getKey() + "." + type;
                 String kind = problem.getValue();
-                // The page caches diagnoses and the API does not, so a row may appear only with the next refresh.
-                operator.reads("#diagnoses tr[data-kind=" + kind + "] th a[href$='/" + queue + "']", queue);
+                operator.reads("#problems [data-kind=" + kind + "] li a[href*='/" + queue + "']", queue);
                 assertThat(cluster.get("/api/queues/%2F/" + queue)
                                 .at("/diagnosis/kind")
                                 .asString())
@@ -197,7 +196,7 @@ class FlowDiagnosisIT {
         operator.enters("User name", "ann");
         operator.enters("Password", "ann");
         operator.clicks("Log in");
-        operator.reads("#diagnoses", "carts", "no consumer for ");
+        operator.reads("#problems", "carts", "no consumer for ");
         assertThat(operator.reads("body", "carts")).doesNotContain("letters", "mailer");
         operator.forgetsCookies();
         operator.logsIn();
@@ -229,8 +228,8 @@ class FlowDiagnosisIT {
         assertThat(diagnoses.get("invoices.classic").path("text").asString()).startsWith("no consumer for at least ");
         assertThat(diagnoses.get("letters.quorum").path("text").asString())
                 .startsWith(CLIENT + " has held 47 messages");
-        operator.opens("/");
-        operator.reads("#diagnoses", "no consumer for at least ");
+        operator.opens("/problems");
+        operator.reads("#problems", "no consumer for at least ");
         assertThat(cluster.get("/api/queues/%2F/invoices.classic").has("leader_since"))
                 .isTrue();
         operator.opens("/queues/%2F/invoices.classic");
