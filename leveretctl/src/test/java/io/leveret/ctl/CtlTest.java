@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 
 /** Runs commands with a fake node, which gives prepared answers to signed requests. */
 public abstract class CtlTest {
-    static final String SECRET = Cookie.secret("clover");
+    protected static final String SECRET = Cookie.secret("clover");
 
     public final Map<String, String> answers = new HashMap<>();
     public final List<String> requests = new ArrayList<>();

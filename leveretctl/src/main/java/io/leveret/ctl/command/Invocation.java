@@ -31,9 +31,22 @@ public record Invocation(
         Map<String, String> env,
         Map<String, String> rawEnv) {
     private static final String DEFAULT_VHOST = "/";
+    private static final String TERMINAL = "LEVERET_CTL_TERMINAL";
 
     Invocation withOutput(PrintStream newOut) {
         return new Invocation(program, args, options, client, newOut, err, env, rawEnv);
+    }
+
+    /** Returns an invocation for another command, whose output this one captures. */
+    public Invocation nested(Map<String, String> newOptions, PrintStream capture) {
+        Map<String, String> nestedEnv = new HashMap<>(env);
+        nestedEnv.remove(TERMINAL);
+        return new Invocation(program, List.of(), newOptions, client, capture, err, nestedEnv, rawEnv);
+    }
+
+    /** Whether the output goes to a terminal, rather than to a pipe or file that a script may parse. */
+    public boolean isTerminal() {
+        return "true".equals(env.get(TERMINAL));
     }
 
     public String arg(int index) {

@@ -126,16 +126,7 @@ final class SupportVerbs {
         if (verb != null) {
             ByteArrayOutputStream buf = new ByteArrayOutputStream();
             PrintStream out = new PrintStream(buf, true, StandardCharsets.UTF_8);
-            verb.action()
-                    .run(new Invocation(
-                            call.program(),
-                            List.of(),
-                            options,
-                            call.client(),
-                            out,
-                            call.err(),
-                            call.env(),
-                            call.rawEnv()));
+            verb.action().run(call.nested(options, out));
             // Redact passwords, because reports are shared with others. Split at quotes first, so that a match cannot
             // span several strings in JSON output.
             call.print(Stream.of(buf.toString(StandardCharsets.UTF_8).split("(?<!\\\\)\"", -1))

@@ -215,8 +215,19 @@ final class ClusterStatus {
         }
         printQueues();
         call.print("Feature flags\n");
-        features.forEach(flag -> call.print(
-                "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
+        if (call.isTerminal()) {
+            call.print(summarizeFeatures());
+        } else {
+            features.forEach(flag -> call.print(
+                    "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
+        }
+    }
+
+    /** One line, so that the sections above it stay on the screen. */
+    private String summarizeFeatures() {
+        int enabled = select(features, flag -> flag.path("state").asString("").equals("enabled"))
+                .size();
+        return enabled + " of " + features.size() + " are enabled. list_feature_flags lists them.";
     }
 
     private void printQueues() {

@@ -93,6 +93,10 @@ class HealthVerbsTest extends CtlTest {
                 .contains(
                         "Node: rabbit1@localhost, interface: 127.0.0.1, port: 5672, protocol: amqp, purpose: AMQP 0-9-1\n")
                 .endsWith("Flag: user_limits, state: enabled\n");
+        Map<String, String> terminal = Map.of("LEVERET_SECRET", SECRET, "LEVERET_CTL_TERMINAL", "true");
+        assertThat(run(terminal, "cluster_status").out())
+                .endsWith("Feature flags\n\n1 of 1 are enabled. list_feature_flags lists them.\n");
+        assertThat(run(terminal, "cluster_status", "--formatter", "json").out()).contains("user_limits");
         assertThat(run("cluster_status", "--formatter", "json").out())
                 .contains("\"running_nodes\":[\"rabbit1@localhost\"]", "\"cluster_name\":\"golden\"");
     }
