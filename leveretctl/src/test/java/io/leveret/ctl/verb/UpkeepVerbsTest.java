@@ -162,6 +162,8 @@ class UpkeepVerbsTest extends CtlTest {
         assertThat(run("drain").out()).contains("Queue q stays");
         answers.put("GET /node/maintenance", "200 {\"leaders\":2}");
         assertThat(run("drain", "--timeout", "2").err()).contains("still has 2 leaders");
+        answers.put("GET /node/maintenance", "200 {\"draining\":false}");
+        assertThat(run("drain").err()).contains("the drain was cancelled");
         answers.put("PUT /node/maintenance?sync=true", "204");
         answers.put("GET /node/maintenance?sync=true", "200 {}");
         assertThat(run("drain", "--sync", "--timeout", "2").status()).isZero();

@@ -13,4 +13,11 @@ public record RebalanceProgress(
         boolean ended,
         @JsonProperty("replicas_planned") int replicasPlanned,
         @JsonProperty("replicas_moved") int replicasMoved,
-        List<String> notes) {}
+        List<String> notes,
+        boolean cancelled) {
+
+    public RebalanceProgress(
+            int planned, int moved, boolean ended, int replicasPlanned, int replicasMoved, List<String> notes) {
+        this(planned, moved, ended, replicasPlanned, replicasMoved, notes, false);
+    }
+}

@@ -123,8 +123,14 @@ public final class UpgradeVerbs {
         SafetyVerbs.networkProblems(networkCheck.body()).forEach(call::warn);
         int seconds = Await.timeoutSeconds(call, AWAIT_SECONDS);
         Call<?> status = LocalOperations.MAINTENANCE.at().withFlag("sync", call.has("sync"));
-        Await.until(seconds, () -> describeRemaining(call.send(status)).isEmpty());
-        JsonNode progress = call.send(status);
+        JsonNode progress = Await.retry(
+                seconds,
+                () -> call.send(status),
+                latest -> isRevived(latest) || describeRemaining(latest).isEmpty());
+        if (isRevived(progress)) {
+            throw CtlException.error(
+                    CtlException.UNAVAILABLE, "the drain was cancelled: node " + call.node() + " has been revived");
+        }
         if (!describeRemaining(progress).isEmpty()) {
             throw CtlException.error(
                     CtlException.TIMED_OUT,
@@ -134,6 +140,10 @@ public final class UpgradeVerbs {
         progress.path("staying")
                 .forEach(queue -> call.printInfo(
                         "Queue " + queue.asString("") + " stays: no node in service has a mirror in sync."));
+    }
+
+    private static boolean isRevived(JsonNode progress) {
+        return !progress.path("draining").asBoolean(true);
     }
 
     private static String describeRemaining(JsonNode progress) {

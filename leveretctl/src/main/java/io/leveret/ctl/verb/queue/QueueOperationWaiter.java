@@ -26,9 +26,10 @@ public final class QueueOperationWaiter {
     static void awaitInSync(Invocation call) {
         long startNanos = System.nanoTime();
         long lastActiveNanos = startNanos;
+        SyncObserver observer = new SyncObserver();
         while (true) {
-            List<JsonNode> unsynced =
-                    Await.retry(REPORT_SECONDS, () -> fetchUnsynced(call), QueueOperationWaiter::noneRunning);
+            List<JsonNode> unsynced = Await.retry(
+                    REPORT_SECONDS, () -> observer.observe(fetchReplicas(call)), QueueOperationWaiter::noneRunning);
             if (unsynced.isEmpty()) {
                 return;
             }
@@ -36,6 +37,14 @@ public final class QueueOperationWaiter {
                     unsynced.stream().map(QueueOperationWaiter::describe).collect(Collectors.joining("; "));
             if (unsynced.stream().anyMatch(replica -> replica.has("sync"))) {
                 lastActiveNanos = System.nanoTime();
+            }
+            if (observer.hasStopped()) {
+                throw CtlException.error(
+                        CtlException.UNAVAILABLE,
+                        (observer.hasLeaderChanged()
+                                        ? "the synchronisation has stopped, because the queue's leader has changed: "
+                                        : "the synchronisation was cancelled: ")
+                                + states + ". Run this again to continue");
             }
             if (noneRunning(unsynced) || secondsSince(lastActiveNanos) >= IDLE_SECONDS) {
                 throw CtlException.error(CtlException.UNAVAILABLE, "not all mirrors are synchronised: " + states);
@@ -51,11 +60,9 @@ public final class QueueOperationWaiter {
         }
     }
 
-    private static List<JsonNode> fetchUnsynced(Invocation call) {
+    private static List<JsonNode> fetchReplicas(Invocation call) {
         JsonNode queue = call.send(QueueOperations.GET.at(call.vhost(), call.arg(0)));
-        return queue.path("replication").path("replicas").values().stream()
-                .filter(replica -> !replica.path("in_sync").asBoolean())
-                .toList();
+        return List.copyOf(queue.path("replication").path("replicas").values());
     }
 
     private static boolean noneRunning(List<JsonNode> unsynced) {
@@ -98,6 +105,9 @@ public final class QueueOperationWaiter {
                     + progress.path("moved") + " of " + progress.path("planned") + " queue leaders";
             if (progress.path("ended").asBoolean()) {
                 progress.path("notes").forEach(note -> call.printInfo(note.asString("")));
+                if (progress.path("cancelled").asBoolean(false)) {
+                    throw CtlException.error(CtlException.UNAVAILABLE, "the rebalance was cancelled. " + summary);
+                }
                 if (progress.path("moved").asInt() < progress.path("planned").asInt()
                         || progress.path("replicas_moved").asInt(0) < plannedReplicas) {
                     throw CtlException.error(

@@ -99,6 +99,13 @@ class QueueVerbsTest extends CtlTest {
     }
 
     @Test
+    void aCancelledRebalanceSaysSo() {
+        answers.put("POST /rebalance/queues", "204");
+        answers.put("GET /rebalance/progress", "200 {\"planned\":2,\"moved\":0,\"ended\":true,\"cancelled\":true}");
+        assertThat(run("rebalance").err()).contains("the rebalance was cancelled. Moved 0 of 2");
+    }
+
+    @Test
     void aRebalanceFailsIfAReplicaHasNotMoved() {
         answers.put("POST /rebalance/queues", "204");
         answers.put("GET /rebalance/progress", """

@@ -15,6 +15,7 @@ import java.util.function.Supplier;
 public final class RebalanceTracker {
     final CompletableFuture<Boolean> completion = new CompletableFuture<>();
     final AtomicInteger replicasMoved = new AtomicInteger();
+    volatile boolean isCancelled;
 
     private final RebalancePlanner.Plan plan;
     private volatile Map<Long, NodeName> targetLeaders;
@@ -49,7 +50,7 @@ public final class RebalanceTracker {
                 .filter(entry -> hasTargetLeader(image, entry))
                 .count();
         return new RebalanceProgress(
-                targets.size(), moved, isFinished, plan.replicaMoves().size(), replicasMoved.get(), plan.notes());
+                targets.size(), moved, isFinished, plan.replicaMoves().size(), replicasMoved.get(), plan.notes(), isCancelled);
     }
 
     /** Whether the queue has its target leader, or has been deleted. */

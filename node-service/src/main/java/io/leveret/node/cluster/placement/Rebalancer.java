@@ -164,6 +164,7 @@ final class Rebalancer {
                 return false;
             } else if (isCancelled) {
                 LOG.warn("rebalance: cancelled after {} replicas", tracker.replicasMoved);
+                tracker.isCancelled = true;
                 tracker.completion.complete(false);
             } else {
                 moveLeaders();

@@ -194,6 +194,7 @@ class RebalancerTest {
                 three.controller.cancelRebalance().toCompletableFuture();
         assertUndone(run);
         assertThat(cancelled).isCompletedWithValue(4);
+        assertThat(three.after(1, run).cancelled()).isTrue();
         assertThat(three.leaders()).containsExactly(6, 0, 0);
     }
 
