@@ -1,12 +1,9 @@
 package io.leveret.node.metrics;
 
-import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
-import io.leveret.model.VhostName;
 import io.leveret.model.view.DiagnosedQueue;
 import io.leveret.model.view.Diagnosis;
 import io.leveret.model.view.DiagnosisKind;
-import io.leveret.model.view.DiscardSummary;
 import io.leveret.node.broker.deadletter.DeadLetterQueues;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Expectations;
@@ -15,8 +12,6 @@ import io.leveret.node.broker.diagnosis.BacklogDiagnosis;
 import io.leveret.node.broker.diagnosis.FlowDiagnoser;
 import io.leveret.node.broker.diagnosis.FlowSnapshot;
 import io.leveret.node.broker.diagnosis.QueueContext;
-import io.leveret.node.broker.diagnosis.RecentDiscards;
-import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.runtime.NodeClock;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,9 +38,8 @@ public final class QueueDiagnoses {
 
     private record CacheEntry(long timestampNanos, Findings findings) {}
 
-    /** The diagnosed queues and the recent discards of queues, in any order. */
-    public record Findings(
-            List<DiagnosedQueue> queues, Map<QueueName, BacklogDiagnosis> backlogs, List<DiscardSummary> discards) {}
+    /** The diagnosed queues, in any order. */
+    public record Findings(List<DiagnosedQueue> queues, Map<QueueName, BacklogDiagnosis> backlogs) {}
 
     /** Diagnoses one queue without blocking. */
     @FunctionalInterface
@@ -107,57 +101,9 @@ public final class QueueDiagnoses {
                         queue.vhost().value(), queue.value(), flow.backlog().messages(), diagnosis));
             }
         });
-        Findings findings = new Findings(queues, backlogs, summarize(byQueue));
+        Findings findings = new Findings(queues, backlogs);
         cached = queueCount > QueueReportCache.CACHING_THRESHOLD ? new CacheEntry(clock.nanoTime(), findings) : null;
         return findings;
-    }
-
-    private List<DiscardSummary> summarize(Map<QueueName, FlowSnapshot> flows) {
-        DefinitionsImage image = definitions.get();
-        long now = clock.currentTimeMillis();
-        List<DiscardSummary> summaries = new ArrayList<>();
-        flows.forEach((queue, flow) -> {
-            for (RecentDiscards discards : flow.discards()) {
-                if (discards.concernsQueue()
-                        && flow.periodMillis() > 0
-                        && !new Expectations(image, now).isSilenced(queue.vhost(), queue.value(), discards.reason())) {
-                    summaries.add(summary(queue.vhost(), "queue", queue.value(), discards, flow.periodMillis()));
-                }
-            }
-        });
-        return summaries;
-    }
-
-    /** Summarises what exchanges have dropped on this node, unless that is silenced. */
-    public static List<DiscardSummary> summarizeUnroutable(
-            Map<ExchangeName, RecentDiscards> dropped, DefinitionsImage image, long nowMillis) {
-        List<DiscardSummary> summaries = new ArrayList<>();
-        dropped.forEach((exchange, discards) -> {
-            if (!new Expectations(image, nowMillis).isSilenced(exchange.vhost(), exchange.value(), discards.reason())) {
-                summaries.add(summary(
-                        exchange.vhost(),
-                        "exchange",
-                        exchange.value(),
-                        discards,
-                        QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS));
-            }
-        });
-        return summaries;
-    }
-
-    private static DiscardSummary summary(
-            VhostName vhost, String type, String name, RecentDiscards discards, long periodMillis) {
-        return new DiscardSummary(
-                vhost.value(),
-                type,
-                name,
-                discards.reason().word(),
-                discards.count(),
-                discards.windowMillis() / 1_000,
-                discards.idleMillis() / 1_000,
-                FlowDiagnoser.isSustained(discards, periodMillis),
-                discards.cause(),
-                discards.target());
     }
 
     /** Returns the entry for a queue without a working leader, whose length is unknown. */

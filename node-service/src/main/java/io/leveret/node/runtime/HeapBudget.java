@@ -43,6 +43,8 @@ public enum HeapBudget {
 
     /** The samples of recent discards of all queues and exchanges. */
     DISCARD_SAMPLES(1, 256, 16),
+    /** This node's copy of the cluster's recent discards. */
+    DISCARD_LOG(1, 256, 4),
     /** Records waiting to be written to the journal. */
     JOURNAL(1, 32, 32),
     /** Data that this node's leaders have accepted, but a given replica node has not yet stored. */

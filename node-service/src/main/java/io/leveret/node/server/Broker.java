@@ -400,8 +400,9 @@ final class Broker implements MemberCommands.OpenBroker {
     private void connectToCluster() throws IOException, InterruptedException, ExecutionException {
         restartReason.thenAccept(reason -> abortSignal.completeExceptionally(new IOException(reason.description())));
         components.alarms.listenTo(transport);
+        Runnable loadDiscards = () -> components.discardReplicator.start(faultHandler);
         new ClusterConnector(settings, dataDir, store, transport, progressExchange, resources, faultHandler)
-                .connect(identity, failureDetector, restartReason, abortSignal);
+                .connect(identity, failureDetector, restartReason, abortSignal, loadDiscards);
         register(new ReplacementMonitor(
                 store, settings.roster().clusterId(), config.clusterInterface(), majorityFinder, faultHandler));
         leases.start();

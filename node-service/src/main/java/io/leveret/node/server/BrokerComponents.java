@@ -12,8 +12,7 @@ import io.leveret.node.bridge.shovel.StaticShovelPlanner;
 import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.deadletter.DeadLetterRouter;
-import io.leveret.node.broker.discard.DeletedQueueLog;
-import io.leveret.node.broker.discard.DiscardHistory;
+import io.leveret.node.broker.discard.DiscardLog;
 import io.leveret.node.broker.discard.UnroutableLog;
 import io.leveret.node.broker.event.BrokerEvents;
 import io.leveret.node.broker.move.MessageMoveManager;
@@ -40,6 +39,7 @@ import io.leveret.node.cluster.safety.SafetyLog;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.definitions.DefinitionSync;
 import io.leveret.node.control.definitions.LocalDefinitions;
+import io.leveret.node.control.discard.DiscardReplicator;
 import io.leveret.node.control.http.PeerControlClient;
 import io.leveret.node.control.migration.MigrationDefinitionSync;
 import io.leveret.node.control.problems.ProblemCollector;
@@ -132,7 +132,8 @@ final class BrokerComponents {
     final LocalStatistics statistics;
     final LocalLeaders leaders;
     final UnroutableLog unroutable;
-    final DiscardHistory discards = () -> new DiscardHistory.Snapshot(List.of(), Set.of());
+    final DiscardLog discards;
+    final DiscardReplicator discardReplicator;
 
     final ProblemCollector problems;
     final ListenerControl listeners;
@@ -157,6 +158,8 @@ final class BrokerComponents {
         queues = newQueueDirectory();
         ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), deps.randomness());
         unroutable = newUnroutableLog();
+        discards = replicas.context().outcomes.log();
+        discardReplicator = resources.add(newDiscardReplicator());
         vhosts = new VirtualHosts(
                 new VhostServices(store, queues, loops.next(), deps.randomness(), newPublishServices(replies)));
         mqtt = newMqttService();
@@ -332,15 +335,13 @@ final class BrokerComponents {
                 pool);
     }
 
-    DeletedQueueLog deletedQueues() {
-        return deps.replicas().context().outcomes.deletedQueues();
+    private DiscardReplicator newDiscardReplicator() {
+        Path file = MetadataDirectory.resolve(deps.data()).resolve("discards");
+        return new DiscardReplicator(discards, file, deps.clusterId(), deps.store(), newPeerClient(), deps.clock());
     }
 
     private UnroutableLog newUnroutableLog() {
-        UnroutableLog log = new UnroutableLog(
-                deps.store()::image,
-                deps.clock(),
-                deps.replicas().context().outcomes.sampleStore());
+        UnroutableLog log = new UnroutableLog(deps.store()::image, deps.clock(), deps.replicas().context().outcomes);
         deps.store().addListener(log);
         return log;
     }

@@ -4,6 +4,7 @@ import io.leveret.model.control.ControlSignature;
 import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.bridge.migration.MqttMigrationCheck;
 import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.discard.DiscardLog;
 import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
@@ -38,6 +39,7 @@ import io.leveret.node.control.resource.broker.BackupResource;
 import io.leveret.node.control.resource.broker.BrowseResource;
 import io.leveret.node.control.resource.broker.ConnectionResource;
 import io.leveret.node.control.resource.broker.DiagnosisResource;
+import io.leveret.node.control.resource.broker.DiscardResource;
 import io.leveret.node.control.resource.broker.ExchangeResource;
 import io.leveret.node.control.resource.broker.MessageResource;
 import io.leveret.node.control.resource.broker.MoveResource;
@@ -189,7 +191,7 @@ final class ControlApi {
         new BackupResource(resources, leaders, running(broker -> broker.pool), executor, queues, vhosts).addTo(routes);
         new MoveResource(resources, running(broker -> broker.moves), authenticator, leaders, executor).addTo(routes);
         new BrowseResource(resources, clock, leaders).addTo(routes);
-        new OutcomeResource(resources, leaders, running(broker -> broker.unroutable)).addTo(routes);
+        addDiscardRoutes(routes, resources, leaders);
         new TailResource(resources, leaders).addTo(routes);
         new LeaderResource(resources, planner).addTo(routes);
         new QuorumMemberResource(resources, planner).addTo(routes);
@@ -230,8 +232,13 @@ final class ControlApi {
     }
 
     private DiagnosisResource newDiagnosisResource(ResourceContext resources, NodeClock clock) {
-        return new DiagnosisResource(
-                resources, running(broker -> broker.unroutable), running(BrokerComponents::deletedQueues), clock);
+        return new DiagnosisResource(resources, running(broker -> broker.discards), clock);
+    }
+
+    private void addDiscardRoutes(Routes routes, ResourceContext resources, Supplier<LocalLeaders> leaders) {
+        Supplier<DiscardLog> log = running(broker -> broker.discards);
+        new OutcomeResource(resources, leaders, running(broker -> broker.unroutable), log).addTo(routes);
+        new DiscardResource(resources, running(broker -> broker.discardReplicator)).addTo(routes);
     }
 
     private void addAccessRoutes(Routes routes, ResourceContext resources) {

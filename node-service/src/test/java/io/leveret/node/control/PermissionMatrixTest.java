@@ -140,6 +140,8 @@ class PermissionMatrixTest {
                         "read:queue",
                         new AMQP.Queue.Purge.Builder().queue("queue").build()),
                 new Row("PUT queues/{vhost}/{name}/pause", "/queues/%2F/queue/pause", "", "configure:queue", null),
+                acknowledgementRow("queues", "queue"),
+                acknowledgementRow("exchanges", "topic"),
                 silenceRow("PUT", "queues", "queue", "growing"),
                 silenceRow("DELETE", "queues", "queue", "growing"),
                 silenceRow("PUT", "exchanges", "topic", "unroutable"),
@@ -455,7 +457,7 @@ class PermissionMatrixTest {
             node.ask("PUT", row.path(), "");
         }
         Reply reply = node.ask(row.route().split(" ")[0], row.path(), row.body(), caller);
-        assertThat(reply.status() < 400)
+        assertThat(reply.status() < 400 || reply.body().contains("has no recent discards"))
                 .as("%s with %s: %s %s", row, granted, reply.status(), reply.body())
                 .isEqualTo(isAllowed);
         if (!isAllowed) {
@@ -523,6 +525,15 @@ class PermissionMatrixTest {
                 .map(each -> each.substring(permission.length() + 1))
                 .toList();
         return names.isEmpty() ? "" : "^(" + String.join("|", names) + ")$";
+    }
+
+    private static Row acknowledgementRow(String type, String name) {
+        return new Row(
+                "POST " + type + "/{vhost}/{name}/discards/acknowledge",
+                "/" + type + "/%2F/" + name + "/discards/acknowledge",
+                "",
+                "configure:" + name,
+                null);
     }
 
     private static Row silenceRow(String method, String type, String name, String kind) {

@@ -20,6 +20,7 @@ public final class Operations {
         add("Exchanges", ExchangeOperations.class);
         add("MQTT", MqttOperations.class);
         add("Silences", SilenceOperations.class);
+        add("Discards", DiscardOperations.class);
         add("Bindings", BindingOperations.class);
         add("Connections", ConnectionOperations.class);
         add("Virtual hosts", VhostOperations.class);

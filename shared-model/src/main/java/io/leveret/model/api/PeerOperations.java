@@ -24,6 +24,7 @@ public final class PeerOperations {
             post("node/relay/{node}").readOnly().returns(Object.class).operatorOnly();
     public static final Operation<TimelinePage> TIMELINE = get("node/timeline", TimelinePage.class);
     public static final Operation<Void> PUSH_TIMELINE = post("node/timeline").operatorOnly();
+    public static final Operation<Void> PUSH_DISCARDS = post("node/discards").operatorOnly();
     public static final Operation<Object> METRIC_HISTORY = get("node/past/{kind}");
     public static final Operation<List<ImportProgress>> IMPORTS = list("node/imports", ImportProgress.class);
     public static final Operation<Object> QUEUE_ROWS =

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param type {@code queue}, {@code deleted_queue} or {@code exchange}
  * @param name the name of the queue or exchange
  * @param reason why the messages were discarded or declined, such as {@code maxlen}
- * @param messages their number, since the last hour without any
+ * @param messages their number, since the last hour without any or the last acknowledgement
  * @param seconds the time since the first of them
  * @param idleSeconds the time since the last of them
  * @param isSustained whether accepted messages have been discarded for a diagnosis period, and still are

@@ -72,7 +72,8 @@ public enum MessageOutcome {
         return outcome == null ? word : outcome.label;
     }
 
-    static @Nullable MessageOutcome of(String word) {
+    /** Returns null if this release does not know the name. */
+    public static @Nullable MessageOutcome of(String word) {
         for (MessageOutcome outcome : VALUES) {
             if (outcome.word.equals(word)) {
                 return outcome;

@@ -8,9 +8,11 @@ import io.leveret.ctl.command.Listing;
 import io.leveret.ctl.command.Option;
 import io.leveret.ctl.command.ValueFormatter;
 import io.leveret.ctl.command.Verb;
+import io.leveret.model.api.DiscardOperations;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.Operation;
 import io.leveret.model.api.QueueOperations;
+import io.leveret.model.control.DiscardAcknowledgement;
 import io.leveret.model.view.DeadLetterRoute;
 import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardView;
@@ -29,6 +31,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Commands that show what has happened to the messages of a queue or exchange. */
 public final class OutcomeVerbs {
     private static final Option EXCHANGE = Option.flag("--exchange", "The name is that of an exchange, not a queue");
+    private static final Option REASON = Option.withValue("--reason", "REASON", "Only the discards with this reason");
     private static final List<String> COLUMNS =
             List.of("time", "reason", "routing_key", "message_id", "cause", "target");
 
@@ -49,7 +52,20 @@ public final class OutcomeVerbs {
                                 "Lists a sample of the recent discards of a queue or exchange, newest first",
                                 OutcomeVerbs::listDiscards)
                         .withArguments("<name>")
-                        .withOptions(Option.VHOST, EXCHANGE));
+                        .withOptions(Option.VHOST, EXCHANGE),
+                Verb.of(
+                                "acknowledge_discards",
+                                Group.QUEUES,
+                                "Ends the problem of a queue's or exchange's past discards. Later ones raise it again",
+                                OutcomeVerbs::acknowledge)
+                        .withArguments("<name>")
+                        .withOptions(Option.VHOST, EXCHANGE, REASON));
+    }
+
+    private static void acknowledge(Invocation call) {
+        call.printInfo("Acknowledging the discards of '" + call.arg(0) + "' in vhost '" + call.vhost() + "' ...");
+        call.send(DiscardOperations.acknowledge(call.vhost(), call.has("exchange"), call.arg(0))
+                .withBody(new DiscardAcknowledgement(call.option("reason"))));
     }
 
     private static void showOutcomes(Invocation call) {

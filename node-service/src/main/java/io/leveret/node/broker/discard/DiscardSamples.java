@@ -9,6 +9,7 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +84,18 @@ public final class DiscardSamples {
                 .toList();
     }
 
+    /** Adds to the current samples those of former leaders and boots that they lack. Returns them newest first. */
+    public static List<DiscardView> withEarlier(List<DiscardView> current, List<DiscardView> logged) {
+        Map<String, Integer> counts = new HashMap<>();
+        List<DiscardView> all = new ArrayList<>(current);
+        for (DiscardView sample : newestFirst(logged.stream())) {
+            if (!current.contains(sample) && counts.merge(sample.reason(), 1, Integer::sum) <= MAX_PER_REASON) {
+                all.add(sample);
+            }
+        }
+        return newestFirst(all.stream());
+    }
+
     synchronized void remove(Object owner) {
         List<DiscardView> samples = byOwner.remove(owner);
         if (samples != null) {
@@ -90,17 +103,20 @@ public final class DiscardSamples {
         }
     }
 
-    private static long sizeOf(DiscardView sample) {
-        DiscardCause cause = sample.cause();
+    static long sizeOf(DiscardView sample) {
         return OVERHEAD_BYTES
                 + sizeOf(sample.exchange())
                 + sizeOf(sample.routingKey())
                 + sizeOf(sample.messageId())
                 + sizeOf(sample.target())
-                + (cause == null ? 0 : sizeOf(cause.policy()) + sizeOf(cause.value()));
+                + sizeOf(sample.cause());
     }
 
-    private static long sizeOf(@Nullable String text) {
+    static long sizeOf(@Nullable DiscardCause cause) {
+        return cause == null ? 0 : sizeOf(cause.policy()) + sizeOf(cause.value());
+    }
+
+    static long sizeOf(@Nullable String text) {
         return text == null ? 0 : (long) Character.BYTES * text.length();
     }
 }

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.discard;
 
 import io.leveret.model.view.DiscardCause;
+import io.leveret.node.broker.definitions.Expectations;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,4 +30,13 @@ public record DiscardTotal(
         @Nullable DiscardCause cause,
         @Nullable String target) {
     public static final long BURST_MILLIS = 300_000;
+
+    /** Whether some of the discards are neither acknowledged nor silenced. */
+    public boolean isListed(Expectations expectations) {
+        // A deleted queue's silences were applied at its deletion. Those of a new queue with its name do not count.
+        return unacknowledged > 0
+                && isDiagnosed
+                && (key.type() == DiscardKey.Type.DELETED_QUEUE
+                        || !expectations.isSilenced(key.vhost(), key.name(), key.reason()));
+    }
 }

@@ -5,7 +5,6 @@ import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsImage;
-import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +30,14 @@ public interface OutcomeRecorder {
     /** Returns the stored samples, newest first. */
     List<DiscardView> samples();
 
+    /** Lets the {@link DiscardLog} read a meter. Must be called whenever it has asked for a sample, or got one. */
+    void track(DiscardMeter meter, long periodMillis);
+
+    /** Passes a meter's last state to the log, before the queue's deletion or the end of its leadership. */
+    void flush(DiscardMeter meter);
+
     /** Keeps reporting a deleted queue's earlier discards, and the {@code count} messages that were deleted with it. */
-    void retainAfterDeletion(
-            MessageOutcome reason, long count, List<RecentDiscards> earlier, DefinitionsImage lastImage);
+    void retainAfterDeletion(MessageOutcome reason, long count, DefinitionsImage lastImage);
 
     /** Frees the samples. */
     void close();

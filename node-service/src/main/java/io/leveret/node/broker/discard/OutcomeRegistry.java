@@ -10,8 +10,9 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.Expectations;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
-import io.leveret.node.broker.diagnosis.RecentDiscards;
+import io.leveret.node.broker.discard.DiscardRecord.Subject;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.runtime.NodeClock;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -31,18 +32,19 @@ public final class OutcomeRegistry {
     private final Supplier<DefinitionsImage> definitions;
     private final NodeClock clock;
     private final DiscardSamples samples;
-    private final DeletedQueueLog deletedQueues;
+    private final DiscardLog log;
     private final PolicyMatcherCache policies = new PolicyMatcherCache();
     private final List<LongAdder> totals =
             Stream.of(MessageOutcome.values()).map(outcome -> new LongAdder()).toList();
     private long readSecond;
     private int readCount;
 
-    public OutcomeRegistry(Supplier<DefinitionsImage> definitions, NodeClock clock, DiscardSamples samples) {
+    public OutcomeRegistry(
+            Supplier<DefinitionsImage> definitions, NodeClock clock, DiscardSamples samples, DiscardLog log) {
         this.definitions = definitions;
         this.clock = clock;
         this.samples = samples;
-        this.deletedQueues = new DeletedQueueLog(clock);
+        this.log = log;
     }
 
     /** Returns the count since the broker started, including queues that have since moved or been deleted. */
@@ -55,13 +57,13 @@ public final class OutcomeRegistry {
         return samples;
     }
 
-    public DeletedQueueLog deletedQueues() {
-        return deletedQueues;
+    public DiscardLog log() {
+        return log;
     }
 
     /** Creates the recorder for one leadership of a queue. */
-    public OutcomeRecorder newRecorder(QueueName queue) {
-        return new QueueRecorder(queue);
+    public OutcomeRecorder newRecorder(QueueName queue, long incarnation) {
+        return new QueueRecorder(queue, incarnation);
     }
 
     private synchronized boolean tryCountRead() {
@@ -75,11 +77,14 @@ public final class OutcomeRegistry {
 
     private final class QueueRecorder implements OutcomeRecorder {
         private final QueueName queue;
+        private final long incarnation;
+        private final long position = log.position();
         /** Avoids matching policies for each sample. Weak, so that idle queues do not retain old definitions. */
         private @Nullable WeakReference<CauseResolver> cachedResolver;
 
-        QueueRecorder(QueueName queue) {
+        QueueRecorder(QueueName queue, long incarnation) {
             this.queue = queue;
+            this.incarnation = incarnation;
         }
 
         @Override
@@ -133,15 +138,31 @@ public final class OutcomeRegistry {
         }
 
         @Override
-        public void retainAfterDeletion(
-                MessageOutcome reason, long count, List<RecentDiscards> earlier, DefinitionsImage lastImage) {
-            if (definitions.get().vhost(queue.vhost()) == null) {
-                return;
+        public void track(DiscardMeter meter, long periodMillis) {
+            // The unroutable messages of a delay queue are reported for its exchange.
+            if (meter.reason() != MessageOutcome.UNROUTABLE) {
+                log.track(meter, () -> {
+                    Subject subject = subject(queue.value(), meter.reason(), periodMillis, definitions.get());
+                    return new DiscardLog.Source(incarnation, subject, position, this::samples);
+                });
             }
+        }
+
+        private Subject subject(String name, MessageOutcome reason, long periodMillis, DefinitionsImage image) {
+            QueueDefinition definition = image.queue(queue);
+            boolean isTemporary = definition != null && (definition.isExclusive() || definition.isAutoDelete());
+            return new Subject(queue.vhost().value(), name, reason.word(), isTemporary, periodMillis);
+        }
+
+        @Override
+        public void flush(DiscardMeter meter) {
+            log.flush(meter);
+        }
+
+        @Override
+        public void retainAfterDeletion(MessageOutcome reason, long count, DefinitionsImage lastImage) {
+            log.retainAfterDeletion(incarnation, lastImage);
             Expectations expectations = new Expectations(lastImage, clock.currentTimeMillis());
-            earlier.stream()
-                    .filter(discards -> !expectations.isSilenced(queue.vhost(), queue.value(), discards.reason()))
-                    .forEach(discards -> deletedQueues.add(queue, discards));
             if (count > 0 && !expectations.isSilenced(queue.vhost(), queue.value(), reason)) {
                 String property = lastImage.owner(queue) == null ? "auto_delete" : "exclusive";
                 DiscardCause cause = switch (reason) {
@@ -154,7 +175,13 @@ public final class OutcomeRegistry {
                                 : new DiscardCause(DiscardCause.QUEUE, null, "durable", "false");
                     }
                 };
-                deletedQueues.add(queue, new RecentDiscards(reason, count, 0, 0, 0, cause, null));
+                String name = DiscardTotals.nameAfterDeletion(queue.value());
+                log.addDeletion(
+                        subject(name, reason, QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS, lastImage),
+                        reason,
+                        position,
+                        count,
+                        DiscardSamples.sample(clock.currentTimeMillis(), reason, null, cause, null));
             }
         }
 

@@ -12,13 +12,11 @@ import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.DefinitionsListener;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
-import io.leveret.node.broker.diagnosis.RecentDiscards;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Unroutable;
 import io.leveret.node.runtime.NodeClock;
 import java.lang.ref.WeakReference;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -38,6 +36,7 @@ public final class UnroutableLog implements DefinitionsListener {
     private final Supplier<DefinitionsImage> definitions;
     private final NodeClock clock;
     private final DiscardSamples samples;
+    private final DiscardLog log;
     private final long sinceMillis;
     private final PolicyMatcherCache policies = new PolicyMatcherCache();
     private final Map<ExchangeName, ExchangeEntry> entries = new ConcurrentHashMap<>();
@@ -45,10 +44,11 @@ public final class UnroutableLog implements DefinitionsListener {
     private final LongAdder totalReturned = new LongAdder();
 
     /** The caller must register the log as a listener of the definitions. */
-    public UnroutableLog(Supplier<DefinitionsImage> definitions, NodeClock clock, DiscardSamples samples) {
+    public UnroutableLog(Supplier<DefinitionsImage> definitions, NodeClock clock, OutcomeRegistry outcomes) {
         this.definitions = definitions;
         this.clock = clock;
-        this.samples = samples;
+        this.samples = outcomes.sampleStore();
+        this.log = outcomes.log();
         this.sinceMillis = clock.currentTimeMillis();
     }
 
@@ -75,6 +75,9 @@ public final class UnroutableLog implements DefinitionsListener {
                     .filter(name -> image.exchange(name) == null
                             || delta.vhostsDeleted().contains(name.vhost()))
                     .forEach(this::remove);
+        }
+        if (delta.isReload()) {
+            entries.values().forEach(ExchangeEntry::onReload);
         }
     }
 
@@ -109,29 +112,18 @@ public final class UnroutableLog implements DefinitionsListener {
                         Stream.concat(samples.get(entry).stream(), samples.get(entry.unwantedMeter).stream()));
     }
 
-    /** Returns the exchanges that have dropped a message within the last hour. */
-    public Map<ExchangeName, RecentDiscards> recent() {
-        Map<ExchangeName, RecentDiscards> result = new HashMap<>();
-        entries.forEach((exchange, entry) -> {
-            RecentDiscards recent = entry.recent();
-            if (recent != null) {
-                result.put(exchange, recent);
-            }
-        });
-        return result;
-    }
-
     private long now() {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime());
     }
 
     private final class ExchangeEntry {
-        private final DiscardMeter dropMeter = new DiscardMeter(MessageOutcome.UNROUTABLE);
         private final DiscardMeter returnMeter = new DiscardMeter(MessageOutcome.RETURNED);
         /** Owns its samples, so that a busy topic without subscribers does not evict those of lost messages. */
         private final DiscardMeter unwantedMeter = new DiscardMeter(MessageOutcome.UNROUTABLE);
 
         private WeakReference<CauseResolver> cachedResolver = new WeakReference<>(null);
+        private DiscardMeter dropMeter = new DiscardMeter(MessageOutcome.UNROUTABLE);
+        private long position = log.position();
         private long dropped;
         private long returned;
 
@@ -149,7 +141,24 @@ public final class UnroutableLog implements DefinitionsListener {
                         clock.currentTimeMillis(), meter.reason(), message, findCause(exchange), null);
                 meter.onSampled(sample);
                 samples.add(fate == Unroutable.UNWANTED ? unwantedMeter : this, sample);
+                if (fate == Unroutable.LOST) {
+                    log.track(meter, () -> source(exchange));
+                }
             }
+        }
+
+        private DiscardLog.Source source(ExchangeName exchange) {
+            DiscardRecord.Subject subject = new DiscardRecord.Subject(
+                    exchange.vhost().value(), exchange.value(), MessageOutcome.UNROUTABLE.word(), false, PERIOD_MILLIS);
+            return new DiscardLog.Source(DiscardRecord.Id.EXCHANGE, subject, position, () -> samples.get(this));
+        }
+
+        /** Starts a new count, because a snapshot may have replaced the exchange with another of the same name. */
+        synchronized void onReload() {
+            log.untrack(dropMeter);
+            dropMeter = new DiscardMeter(MessageOutcome.UNROUTABLE);
+            position = log.position();
+            samples.remove(this);
         }
 
         private @Nullable DiscardCause findCause(ExchangeName exchange) {
@@ -170,10 +179,6 @@ public final class UnroutableLog implements DefinitionsListener {
 
         synchronized ExchangeOutcomes outcomes() {
             return new ExchangeOutcomes(sinceMillis, dropped, returned, List.of());
-        }
-
-        synchronized @Nullable RecentDiscards recent() {
-            return dropMeter.recent(now(), PERIOD_MILLIS);
         }
     }
 }

@@ -55,12 +55,7 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
 
     private static boolean isReported(DiscardTotal total, Expectations expectations) {
         DiscardKey key = total.key();
-        // A deleted queue's silences were applied at its deletion. Those of a new queue with its name do not count.
-        boolean isSilenced = key.type() != DiscardKey.Type.DELETED_QUEUE
-                && expectations.isSilenced(key.vhost(), key.name(), key.reason());
-        return total.unacknowledged() > 0
-                && total.isDiagnosed()
-                && !isSilenced
+        return total.isListed(expectations)
                 && !Expectations.isIntended(key.name(), key.reason(), total.cause(), total.isTemporary());
     }
 

@@ -170,7 +170,7 @@ public final class ClusterView {
                 diagnosed.add(QueueDiagnoses.down(queue.queue(), fault.reason()));
             }
         }
-        return new QueueDiagnoses.Findings(diagnosed, findings.backlogs(), findings.discards());
+        return new QueueDiagnoses.Findings(diagnosed, findings.backlogs());
     }
 
     CompletionStage<Map<NodeName, MirrorProgress>> localMirrorProgress(QueueName queue) {

@@ -42,12 +42,14 @@ public record ClusterConnector(
      *
      * @param restartReason completed, now or later, if the data directory turns out to be inconsistent with the cluster
      * @param aborted aborts all waiting when it completes exceptionally
+     * @param onSnapshotLoaded runs when the store has loaded its own snapshot, before it has caught up
      */
     public void connect(
             NodeIdentity identity,
             FailureDetector failureDetector,
             CompletableFuture<RestartReason> restartReason,
-            CompletableFuture<Object> aborted)
+            CompletableFuture<Object> aborted,
+            Runnable onSnapshotLoaded)
             throws IOException, InterruptedException, ExecutionException {
         progress.whenOutvoted()
                 .thenAccept(peers -> restartReason.complete(
@@ -60,6 +62,7 @@ public record ClusterConnector(
                 restartReason.complete(RestartReason.of(String.valueOf(failure.getMessage())));
             }
         });
+        onSnapshotLoaded.run();
         progress.start(faultHandler);
         transport.start();
         Roster roster = settings.roster();

@@ -134,7 +134,7 @@ class QueueEndsTest {
             await().untilAsserted(() -> {
                 assertThat(outcomes.total(MessageOutcome.QUEUE_DELETED)).isEqualTo(5);
                 assertThat(outcomes.total(MessageOutcome.QUEUE_LOST)).isEqualTo(5);
-                assertThat(outcomes.deletedQueues().recent())
+                assertThat(outcomes.log().recent().totals())
                         .map(item -> item.cause().describe())
                         .containsExactly("queue property durable = false");
             });

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts how messages enter and leave a queue under one leader, and samples those that it discards. Nothing is
- * replicated, so each leader starts from the length that it finds. Owned by the queue's executor. Counters and meters
+ * Counts how messages enter and leave a queue under one leader, and samples those that it discards. The counters
+ * are not replicated, so each leader starts from the length that it finds. Owned by the queue's executor. Counters and meters
  * are allocated on first use, and the meters are released once they have nothing to report.
  */
 public final class MessageLedger {
@@ -84,7 +84,8 @@ public final class MessageLedger {
         long count = deps.state().live().count();
         add(outcome, count);
         if (recorder != null && outcome.category() == MessageOutcome.Category.DISCARDED && periodMillis() > 0) {
-            recorder.retainAfterDeletion(outcome, count, recentDiscards(), lastImage);
+            meters.forEach(recorder::flush);
+            recorder.retainAfterDeletion(outcome, count, lastImage);
         }
     }
 
@@ -107,7 +108,7 @@ public final class MessageLedger {
         add(outcome, count);
         if (outcome.category() == MessageOutcome.Category.DISCARDED) {
             for (long i = 0; i < count; i++) {
-                meter(outcome).mark(now(), periodMillis());
+                mark(meter(outcome));
             }
         }
     }
@@ -160,7 +161,7 @@ public final class MessageLedger {
     public void onDeclined(MessageOutcome reason, Message message) {
         add(reason, 1);
         DiscardMeter meter = meter(reason);
-        if (meter.mark(now(), periodMillis())) {
+        if (mark(meter)) {
             sample(meter, message, responsibleKey(reason), null);
         }
     }
@@ -168,8 +169,7 @@ public final class MessageLedger {
     /** Samples a message that is about to be discarded. It is counted when its removal is logged. */
     void beforeDiscard(long epoch, long index, MessageOutcome reason, @Nullable String target) {
         DiscardMeter meter = meter(reason);
-        LiveMessage entry =
-                meter.mark(now(), periodMillis()) ? deps.state().live().get(new MessageId(epoch, index)) : null;
+        LiveMessage entry = mark(meter) ? deps.state().live().get(new MessageId(epoch, index)) : null;
         if (entry == null || recorder == null) {
             return;
         }
@@ -182,6 +182,15 @@ public final class MessageLedger {
         } else {
             sample(meter, entry.message(), key, target);
         }
+    }
+
+    /** Counts a discard, and returns whether to sample it. */
+    private boolean mark(DiscardMeter meter) {
+        boolean isSampled = meter.mark(now(), periodMillis());
+        if (isSampled && recorder != null) {
+            recorder.track(meter, periodMillis());
+        }
+        return isSampled;
     }
 
     private void sample(
@@ -197,6 +206,7 @@ public final class MessageLedger {
             cause = key == null ? null : recorder.findCause(key, message);
         }
         meter.onSampled(recorder.sample(meter.reason(), message, cause, target));
+        recorder.track(meter, periodMillis());
     }
 
     private @Nullable PolicyKey responsibleKey(MessageOutcome reason) {
@@ -330,6 +340,7 @@ public final class MessageLedger {
             releaseTimer.cancel();
         }
         if (recorder != null) {
+            meters.forEach(recorder::flush);
             recorder.close();
             recorder = null;
         }

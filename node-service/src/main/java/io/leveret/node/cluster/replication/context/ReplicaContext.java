@@ -86,9 +86,11 @@ public final class ReplicaContext {
         this.nodeNumbers = NodeNumbers.of(store.cluster());
         this.deletionLog =
                 new DeletionLog(store.localNode(), store.boot(), LoggerFactory.getLogger(DeletionLog.class)::warn);
-        this.outcomes =
-                new OutcomeRegistry(store::image, clock, new DiscardSamples(HeapBudget.DISCARD_SAMPLES.bytes()));
-        store.addListener(outcomes.deletedQueues());
+        this.outcomes = new OutcomeRegistry(
+                store::image,
+                clock,
+                new DiscardSamples(HeapBudget.DISCARD_SAMPLES.bytes()),
+                DiscardLogUpdater.newLog(store, clock));
         this.peerBacklog = new PeerBacklogTracker(clock::nanoTime);
         this.eviction = settings.mirrorLagNanos() == 0
                 ? null

@@ -98,7 +98,8 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
                 PlannedMove.DEFAULT_TIMEOUTS);
         this.queue = driver.queue();
         this.serving = driver.serving();
-        queue.ledger().attach(context.outcomes.newRecorder(replica.name()), placement.isOpened());
+        queue.ledger()
+                .attach(context.outcomes.newRecorder(replica.name(), replica.incarnation()), placement.isOpened());
         this.restoreHandler = new RestoreHandler(replica, driver, policy.queue());
         this.bodyRepairer = new CorruptBodyRepairer(replica, driver, this);
         this.admission = new AdmissionQueue(replica, driver, this::handleOriginMessage);

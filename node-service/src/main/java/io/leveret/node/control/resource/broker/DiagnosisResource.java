@@ -9,8 +9,11 @@ import io.leveret.model.view.DiagnosedQueue;
 import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.DiscardReport;
 import io.leveret.model.view.DiscardSummary;
-import io.leveret.node.broker.discard.DeletedQueueLog;
-import io.leveret.node.broker.discard.UnroutableLog;
+import io.leveret.node.broker.definitions.Expectations;
+import io.leveret.node.broker.discard.DiscardHistory;
+import io.leveret.node.broker.discard.DiscardKey;
+import io.leveret.node.broker.discard.DiscardLog;
+import io.leveret.node.broker.discard.DiscardTotal;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.http.ControlRequest;
@@ -20,7 +23,6 @@ import io.leveret.node.control.resource.ResourceContext;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.metrics.QueueDiagnoses;
 import io.leveret.node.runtime.NodeClock;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,27 +35,23 @@ import java.util.stream.Stream;
 /** Lists the queues that have a diagnosis. Each node diagnoses the queues that it leads. */
 public final class DiagnosisResource {
 
-    /** Exchanges and deleted queues are ordered by the sums over all nodes, so each reports more than requested. */
-    private static final int MIN_PARTIAL_COUNTS = 1_000;
-
     private final ResourceContext resources;
-    private final Supplier<UnroutableLog> unroutable;
-    private final Supplier<DeletedQueueLog> deletedQueues;
+    private final Supplier<DiscardLog> discards;
     private final NodeClock clock;
 
-    public DiagnosisResource(
-            ResourceContext resources,
-            Supplier<UnroutableLog> unroutable,
-            Supplier<DeletedQueueLog> deletedQueues,
-            NodeClock clock) {
+    public DiagnosisResource(ResourceContext resources, Supplier<DiscardLog> discards, NodeClock clock) {
         this.resources = resources;
-        this.unroutable = unroutable;
-        this.deletedQueues = deletedQueues;
+        this.discards = discards;
         this.clock = clock;
     }
 
-    /** One node's response. */
-    record NodeDiagnoses(String node, DiagnosisList list) {
+    /**
+     * One node's response. Its discards are only those that it has counted itself, because a node of release 1.3.0 adds
+     * up the responses.
+     *
+     * @param sharesDiscards whether they also reach the caller's {@link DiscardLog}; false before release 1.4.0
+     */
+    record NodeDiagnoses(String node, DiagnosisList list, boolean sharesDiscards) {
         DiscardReport discardsOrGap() {
             return Objects.requireNonNullElse(list.discards(), new DiscardReport(List.of(), List.of(node)));
         }
@@ -83,9 +81,12 @@ public final class DiagnosisResource {
         for (NodeDiagnoses response : responses) {
             all = all.plus(response.list(), query.limit());
         }
+        List<DiscardReport> reports = Stream.concat(
+                        Stream.of(report(discards.get().recent(), query)),
+                        responses.stream().filter(node -> !node.sharesDiscards).map(NodeDiagnoses::discardsOrGap))
+                .toList();
         return all.plus(DiagnosisList.of(leaderlessQueues(image, query), query.limit()), query.limit())
-                .withDiscards(DiscardReport.merge(
-                        responses.stream().map(NodeDiagnoses::discardsOrGap).toList(), query.limit()));
+                .withDiscards(DiscardReport.merge(reports, query.limit()));
     }
 
     private static List<DiagnosedQueue> leaderlessQueues(ClusterImage image, DiagnosisQuery query) {
@@ -107,27 +108,42 @@ public final class DiagnosisResource {
     }
 
     private NodeDiagnoses localList(DiagnosisQuery query) {
-        QueueDiagnoses.Findings findings = resources.cluster().localDiagnoses();
-        List<DiscardSummary> partialCounts = new ArrayList<>(deletedQueues.get().recent());
-        partialCounts.addAll(QueueDiagnoses.summarizeUnroutable(
-                unroutable.get().recent(), resources.store().image(), clock.currentTimeMillis()));
-        List<DiscardSummary> discards = Stream.concat(
-                        worst(findings.discards(), query, query.limit()),
-                        worst(partialCounts, query, Math.max(MIN_PARTIAL_COUNTS, query.limit())))
-                .toList();
-        List<DiagnosedQueue> queues = findings.queues().stream()
+        List<DiagnosedQueue> queues = resources.cluster().localDiagnoses().queues().stream()
                 .filter(queue -> query.includes(queue.vhost()))
                 .toList();
         return new NodeDiagnoses(
                 resources.store().localNode().value(),
-                DiagnosisList.of(queues, query.limit()).withDiscards(new DiscardReport(discards, List.of())));
+                DiagnosisList.of(queues, query.limit())
+                        .withDiscards(report(discards.get().recentOfThisNode(), query)),
+                true);
     }
 
-    private static Stream<DiscardSummary> worst(List<DiscardSummary> discards, DiagnosisQuery query, int limit) {
-        return discards.stream()
-                .filter(item -> query.includes(item.vhost()))
+    private DiscardReport report(DiscardHistory.Snapshot snapshot, DiagnosisQuery query) {
+        long now = clock.currentTimeMillis();
+        Expectations expectations = new Expectations(resources.store().image(), now);
+        List<DiscardSummary> items = snapshot.totals().stream()
+                .filter(total -> query.includes(total.key().vhost().value()) && total.isListed(expectations))
+                .map(total -> summary(total, now))
                 .sorted(DiscardSummary.WORST_FIRST)
-                .limit(limit);
+                .limit(query.limit())
+                .toList();
+        boolean isIncomplete = snapshot.incompleteVhosts().stream().anyMatch(vhost -> query.includes(vhost.value()));
+        return new DiscardReport(items, List.of(), isIncomplete ? true : null);
+    }
+
+    private static DiscardSummary summary(DiscardTotal total, long now) {
+        DiscardKey key = total.key();
+        return new DiscardSummary(
+                key.vhost().value(),
+                key.type().word(),
+                key.name(),
+                key.reason().word(),
+                total.unacknowledged(),
+                Math.max(0, now - total.firstAtMillis()) / 1_000,
+                Math.max(0, now - total.lastAtMillis()) / 1_000,
+                total.isSustained(),
+                total.cause(),
+                total.target());
     }
 
     /** Returns the {@link DiagnosedQueue#rank ranks} of the diagnosed queues that this node leads. */

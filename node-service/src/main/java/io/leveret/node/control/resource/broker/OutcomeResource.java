@@ -2,6 +2,7 @@ package io.leveret.node.control.resource.broker;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.NodeName;
+import io.leveret.model.QueueName;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.Operation;
 import io.leveret.model.api.PeerOperations;
@@ -11,6 +12,7 @@ import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.ExchangeOutcomes;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.PermissionChecker;
+import io.leveret.node.broker.discard.DiscardLog;
 import io.leveret.node.broker.discard.DiscardSamples;
 import io.leveret.node.broker.discard.UnroutableLog;
 import io.leveret.node.broker.queue.core.MessageLedger;
@@ -40,12 +42,17 @@ public final class OutcomeResource {
     private final ResourceContext resources;
     private final Supplier<LocalLeaders> leaders;
     private final Supplier<UnroutableLog> unroutable;
+    private final Supplier<DiscardLog> log;
 
     public OutcomeResource(
-            ResourceContext resources, Supplier<LocalLeaders> leaders, Supplier<UnroutableLog> unroutable) {
+            ResourceContext resources,
+            Supplier<LocalLeaders> leaders,
+            Supplier<UnroutableLog> unroutable,
+            Supplier<DiscardLog> log) {
         this.resources = resources;
         this.leaders = leaders;
         this.unroutable = unroutable;
+        this.log = log;
     }
 
     /** The unroutable messages of an exchange, on one node or on all. */
@@ -64,8 +71,15 @@ public final class OutcomeResource {
     }
 
     private HandlerResponse queueDiscards(ControlRequest request) {
-        resources.permissions(request).checkBrowseMessages(QueueResource.name(request));
-        return readLedger(request, QueueOperations.DISCARDS, ledger -> new DiscardList(ledger.samples(), List.of()));
+        QueueName name = QueueResource.name(request);
+        resources.permissions(request).checkBrowseMessages(name);
+        List<DiscardView> logged = log.get().samples(name);
+        Function<List<DiscardView>, DiscardList> toList =
+                current -> new DiscardList(DiscardSamples.withEarlier(current, logged), List.of());
+        QueuePlacement queue = resources.store().cluster().placement(name);
+        return queue != null && queue.leader() == null && !logged.isEmpty()
+                ? HandlerResponse.ok(toList.apply(List.of()))
+                : readLedger(request, QueueOperations.DISCARDS, ledger -> toList.apply(ledger.samples()));
     }
 
     private <T> HandlerResponse readLedger(
@@ -88,7 +102,7 @@ public final class OutcomeResource {
         PermissionChecker permissions = resources.permissions(request);
         permissions.checkReadExchange(exchange);
         UnroutableReport report = collect(request);
-        List<DiscardView> visible = report.samples().stream()
+        List<DiscardView> visible = DiscardSamples.withEarlier(report.samples(), log.get().samples(exchange)).stream()
                 .filter(sample -> mayRead(permissions, exchange, sample))
                 .toList();
         return HandlerResponse.ok(new DiscardList(visible, report.outcomes().unknownNodes()));

@@ -11,6 +11,7 @@ import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.diagnosis.RecentDiscards;
+import io.leveret.node.broker.discard.DiscardLog;
 import io.leveret.node.broker.discard.DiscardSamples;
 import io.leveret.node.broker.discard.OutcomeRegistry;
 import io.leveret.node.broker.message.Message;
@@ -39,8 +40,9 @@ class MessageLedgerTest {
         DefinitionsImage image = new DefinitionChange.DeclareQueue(definition, null)
                 .applyTo(withVhost)
                 .image();
-        ledger.attach(
-                new OutcomeRegistry(() -> image, queue.loop, new DiscardSamples(sampleBytes)).newRecorder(QUEUE), true);
+        DiscardLog log = new DiscardLog(1, () -> image, name -> 1, queue.loop, 0);
+        OutcomeRegistry registry = new OutcomeRegistry(() -> image, queue.loop, new DiscardSamples(sampleBytes), log);
+        ledger.attach(registry.newRecorder(QUEUE, 1), true);
         queue.configure(definition);
     }
 
