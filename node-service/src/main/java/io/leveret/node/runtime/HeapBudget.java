@@ -42,9 +42,19 @@ public enum HeapBudget {
     },
 
     /** The samples of recent discards of all queues and exchanges. */
-    DISCARD_SAMPLES(1, 256, 16),
+    DISCARD_SAMPLES(1, 256, 16) {
+        @Override
+        public long bytesFor(long heapBytes) {
+            return Math.max(256 << 10, super.bytesFor(heapBytes - (128 << 20)));
+        }
+    },
     /** This node's copy of the cluster's recent discards. */
-    DISCARD_LOG(1, 256, 4),
+    DISCARD_LOG(1, 128, 4) {
+        @Override
+        public long bytesFor(long heapBytes) {
+            return Math.max(256 << 10, super.bytesFor(heapBytes - (192 << 20)));
+        }
+    },
     /** Records waiting to be written to the journal. */
     JOURNAL(1, 32, 32),
     /** Data that this node's leaders have accepted, but a given replica node has not yet stored. */
