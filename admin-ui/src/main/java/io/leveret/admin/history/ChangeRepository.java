@@ -30,6 +30,12 @@ interface ChangeRepository extends JpaRepository<Change, Long> {
     Optional<Change> findFirstByKindAndVhostAndNameAndVerbInAndOutcomeOrderByListedAtDescIdDesc(
             String kind, String vhost, String name, Collection<String> verbs, Change.Outcome outcome);
 
+    /** Returns a queue's latest purges and deletions, except those that are known to have dropped nothing. */
+    @NativeQuery("select * from change_made where kind = 'queue' and vhost = :vhost and name = :name"
+            + " and verb in ('purge', 'delete') and outcome = 'DONE' and reason not like '0 %'"
+            + " order by listed_at desc, id desc fetch first :count rows only")
+    List<Change> findRemovals(String vhost, String name, int count);
+
     long countByTopic(String topic);
 
     Optional<Change> findByEntryId(String entryId);

@@ -85,12 +85,7 @@ public record ChangeRow(TimelineEntry entry, @Nullable Repeats folded) {
     }
 
     public String who() {
-        return switch (entry.author().via()) {
-            case TimelineEntry.Author.API -> entry.author().user() + ", by API";
-            case TimelineEntry.Author.CLI -> "CLI on " + entry.author().node();
-            case TimelineEntry.Author.NODE -> "the cluster";
-            default -> entry.author().user();
-        };
+        return TimelineText.author(entry);
     }
 
     public String what() {

@@ -3,6 +3,7 @@ package io.leveret.admin.history;
 import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.page.DeletionLog;
+import io.leveret.model.timeline.DroppedMessages;
 import io.leveret.model.timeline.Severity;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineListing;
@@ -27,10 +28,13 @@ public class History implements DeletionLog {
     /** The rows of each topic that {@link #newest} reads. */
     private static final int RECENT_ROWS = 50;
 
+    private static final int MAX_REMOVALS = 5;
+
     /** The topics that {@link #newest} reads. The rows of release 1.0.0 have none. */
     private static final List<@Nullable String> RECENT_TOPICS = Arrays.asList(
             TimelineEntry.SETTINGS,
             TimelineEntry.OPERATIONS,
+            TimelineEntry.CLIENTS,
             TimelineEntry.CLUSTER,
             TimelineEntry.REFUSED,
             Change.LOCAL,
@@ -129,6 +133,26 @@ public class History implements DeletionLog {
         importer.catchUp();
         return (id.matches("[0-9]{1,18}") ? changes.findById(Long.parseLong(id)) : changes.findByEntryId(id))
                 .map(ChangeRow::new);
+    }
+
+    @Override
+    public List<Removal> removals(String vhost, String queue) {
+        importer.catchUp();
+        try {
+            return changes.findRemovals(vhost, queue, MAX_REMOVALS).stream()
+                    .map(ChangeRow::new)
+                    .filter(row -> DroppedMessages.of(row.entry()).isPresent())
+                    .map(row -> new Removal(
+                            row.when(),
+                            row.entry().action().verb().equals(DroppedMessages.PURGE) ? "Purged" : "Deleted",
+                            row.who(),
+                            row.reason(),
+                            row.objectLink()))
+                    .toList();
+        } catch (DataAccessException e) {
+            // The queue's page must not depend on the database.
+            return List.of();
+        }
     }
 
     @Override

@@ -33,7 +33,12 @@ record RowFilter(
 
     /** Release 1.1.0 stored the entries of the other topics under one of these. */
     private static final Set<String> STORED_TOPICS =
-            Set.of(TimelineEntry.SETTINGS, TimelineEntry.OPERATIONS, TimelineEntry.CLUSTER);
+            Set.of(
+            TimelineEntry.SETTINGS,
+            TimelineEntry.OPERATIONS,
+            TimelineEntry.CLIENTS,
+            TimelineEntry.SESSIONS,
+            TimelineEntry.CLUSTER);
 
     static RowFilter of(TimelineQuery query, boolean omitsTraffic) {
         return new RowFilter(

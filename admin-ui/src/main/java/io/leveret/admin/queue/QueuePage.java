@@ -15,6 +15,7 @@ import io.leveret.admin.web.form.InvalidFormFieldException;
 import io.leveret.admin.web.form.SubmittedForm;
 import io.leveret.admin.web.page.Confirmation;
 import io.leveret.admin.web.page.ConsumerRow;
+import io.leveret.admin.web.page.DeletionLog;
 import io.leveret.admin.web.page.EffectList;
 import io.leveret.admin.web.page.FragmentInterceptor;
 import io.leveret.admin.web.page.NoAccessException;
@@ -67,6 +68,7 @@ class QueuePage {
     private final BrokerCommands commands;
     private final MessageBrowser browser;
     private final QueueChartHistory chartHistory;
+    private final DeletionLog deletions;
     private final ClusterClock clock;
 
     QueuePage(
@@ -74,7 +76,9 @@ class QueuePage {
             BrokerCommands commands,
             MessageBrowser browser,
             QueueChartHistory chartHistory,
+            DeletionLog deletions,
             ClusterClock clock) {
+        this.deletions = deletions;
         this.chartHistory = chartHistory;
         this.browser = browser;
         this.queries = queries;
@@ -147,6 +151,7 @@ class QueuePage {
         }
         if (FragmentInterceptor.isRendered(request, "discards")) {
             model.addAttribute("outcomes", fetchOutcomes(queue));
+            model.addAttribute("removals", deletions.removals(vhost, name));
         }
         QueueRow row = new QueueRow(QueueSafety.of(queue, frame.cluster()), clock);
         model.addAttribute("row", row);

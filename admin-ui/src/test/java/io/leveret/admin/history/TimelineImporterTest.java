@@ -210,12 +210,12 @@ class TimelineImporterTest extends AdminTest {
         insert(300, "operations", "publish to", "foreign");
 
         assertThat(page("guest"))
-                .contains("delete policy old", "1,500 requests")
+                .contains("Deleted policy old", "1,500 requests")
                 .doesNotContain("publish to");
-        assertThat(page("mgt")).contains("delete policy old", "1,200 requests");
+        assertThat(page("mgt")).contains("Deleted policy old", "1,200 requests");
         assertThat(PageClient.loggedIn(port, "mgt").get("/timeline?topic=all").body())
-                .contains("delete policy old", "1,200 times between");
-        assertThat(history.newest(1)).extracting(ChangeRow::what).containsExactly("delete policy old in /");
+                .contains("Deleted policy old", "1,200 times between");
+        assertThat(history.newest(1)).extracting(ChangeRow::what).containsExactly("Deleted policy old in vhost /");
     }
 
     @Test
@@ -271,10 +271,10 @@ class TimelineImporterTest extends AdminTest {
                 event("down", List.of()),
                 event("sync", List.of(new QueueSet("synchronised", "foreign", 1, List.of("theirs"))))));
 
-        assertThat(page("guest")).contains("142 queues promoted", "theirs", "went down", "mirrors on b");
+        assertThat(page("guest")).contains("142 queues promoted", "theirs", "went down", "Mirrors on node b");
         assertThat(page("mon"))
                 .contains("b: 2 queues promoted", "went down")
-                .doesNotContain("theirs", "foreign", "mirrors on b");
+                .doesNotContain("theirs", "foreign", "Mirrors on node b");
         assertThat(page("mgt"))
                 .contains("b: 2 queues promoted", "mine and 1 more")
                 .doesNotContain("theirs", "foreign", "went down");

@@ -35,7 +35,7 @@ class LimitPagesTest extends WithoutBrowserTest {
                 .extracting(change -> change.method() + " " + change.target() + change.body())
                 .containsExactly(
                         "PUT /vhost-limits/%2F/max-queues{\"value\":12}", "DELETE /user-limits/guest/max-channels");
-        assertThat(get("/timeline").body()).contains("set max-queues of", "clear max-channels of");
+        assertThat(get("/timeline").body()).contains("Set the limit max-queues", "Cleared the limit max-channels");
     }
 
     @Test

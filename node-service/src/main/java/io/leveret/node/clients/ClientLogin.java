@@ -4,6 +4,7 @@ import io.leveret.model.Causes;
 import io.leveret.model.ClientName;
 import io.leveret.model.UserName;
 import io.leveret.model.VhostName;
+import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.node.broker.auth.AccessCheck;
 import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.auth.Account;
@@ -12,9 +13,11 @@ import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.AuthorizationPendingException;
 import io.leveret.node.broker.auth.BackendUnavailableException;
 import io.leveret.node.broker.auth.Login;
+import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.auth.LoginChain;
 import io.leveret.node.broker.auth.LoginsOverloadedException;
 import io.leveret.node.broker.auth.PermissionChecker;
+import io.leveret.node.broker.queue.Removal;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.runtime.Cancellable;
 import io.leveret.node.runtime.SerialExecutor;
@@ -247,7 +250,7 @@ public final class ClientLogin {
                 clientName,
                 server.nextOwnerId(),
                 login,
-                vhost.asUser(login.user().value()),
+                vhost.asClient(toRequester(login)),
                 Objects.requireNonNull(permissionChecker, "the client has not been admitted"),
                 executor,
                 server.clock(),
@@ -257,6 +260,14 @@ public final class ClientLogin {
                 server.limits(),
                 registry.admission(),
                 registry.events());
+    }
+
+    private Removal.Requester toRequester(Login login) {
+        String protocol = client.endpoints().protocol().metricLabel();
+        return new Removal.Requester(
+                login.user().value(),
+                protocol.equals(LoginAttempts.AMQP) ? TimelineEntry.Author.AMQP : protocol,
+                "The connection was " + client.name() + (clientName == null ? "." : " (" + clientName + ")."));
     }
 
     /** Rechecks a newly opened connection's vhost access, and schedules its closure at token expiry. */

@@ -160,8 +160,10 @@ final class BrokerComponents {
         unroutable = newUnroutableLog();
         discards = replicas.context().outcomes.log();
         discardReplicator = resources.add(newDiscardReplicator());
-        vhosts = new VirtualHosts(
-                new VhostServices(store, queues, loops.next(), deps.randomness(), newPublishServices(replies)));
+        timeline = resources.add(newTimeline(faultHandler));
+        replicas.context().setRemovalListener(timeline::recordRemoval);
+        vhosts = new VirtualHosts(new VhostServices(
+                store, queues, loops.next(), deps.randomness(), newPublishServices(replies), timeline::recordRemoval));
         mqtt = newMqttService();
         permissions = new Permissions(store);
         WorkerPool hashingPool = resources.add(new WorkerPool("hashing", HASHING_THREADS, MAX_PENDING_HASHES));
@@ -195,7 +197,6 @@ final class BrokerComponents {
         events = new BrokerEvents(store, clock, vhosts::publishEvent);
         clients.connections().publishEvents(events);
         alarms.publishEvents(events);
-        timeline = resources.add(newTimeline(faultHandler));
         alarms.recordTo(timeline);
         bridges = resources.add(newBridges());
         moves = newMoves(resources);

@@ -16,6 +16,7 @@ import io.leveret.node.control.problems.ProblemCollector;
 import io.leveret.node.control.problems.ReplicaProblems;
 import io.leveret.node.control.problems.SetAsideProblems;
 import io.leveret.node.control.problems.SocketProblems;
+import io.leveret.node.control.problems.RemovalSource;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.tls.CertificateInUse;
 import java.util.List;
@@ -80,6 +81,7 @@ final class ProblemSources {
     }
 
     private static void addRemovalSources(BrokerComponents broker, ProblemCollector problems) {
-        // Purges and deletions.
+        problems.addClusterWide(new RemovalSource(
+                broker.timeline::entries, broker.deps.store()::image, broker.deps.clock()::currentTimeMillis));
     }
 }

@@ -253,9 +253,9 @@ public enum ProblemKind {
             .manual("operating/troubleshooting.md#messages-are-discarded")
             .silencedAs(DiagnosisKind.DISCARDING)),
     MESSAGES_REMOVED(define(INFO, QUEUE)
-            .title("Queue {name} was purged or deleted with messages", "{count} queues were purged or deleted with messages")
-            .nextStep("Check that this was intended.")
-            .manual("operating/timeline.md")),
+            .title("{name} was purged or deleted with messages", "{count} queues were purged or deleted with messages")
+            .nextStep("Check in the timeline that this was intended. The note ends after an hour.")
+            .manual("operating/timeline.md#purges-and-deletions")),
     QUEUE_NOT_MIRRORED(define(INFO, QUEUE)
             .title("Queue {name} has no mirror", "{count} queues have no mirror")
             .nextStep("Mirror them with a policy that has ha-mode. If a queue has a policy, add it there.")

@@ -6,27 +6,27 @@ import java.util.stream.Stream;
 
 /** A timeline event that concerns one node of the cluster. */
 public enum ClusterEvent {
-    JOINED(Severity.INFO, "node %s joined the cluster"),
-    STOPPING(Severity.INFO, "node %s is shutting down"),
-    DOWN(Severity.ERROR, "node %s went down"),
-    RETURNED(Severity.INFO, "node %s returned"),
-    WIPED(Severity.ERROR, "node %s returned with an empty data directory"),
-    RESTARTED(Severity.WARNING, "node %s restarted"),
-    REMOVED(Severity.WARNING, "node %s left the cluster"),
-    MEMORY_ALARM(Severity.ERROR, "memory alarm on %s"),
-    MEMORY_CLEARED(Severity.INFO, "memory alarm on %s cleared"),
-    DISK_ALARM(Severity.ERROR, "disk alarm on %s"),
-    DISK_CLEARED(Severity.INFO, "disk alarm on %s cleared"),
-    SUSPENDED(Severity.ERROR, "node %s is suspended, because its disk hangs"),
-    RESUMED(Severity.INFO, "the disk of node %s responds again"),
-    FAILOVER(Severity.WARNING, "failover from %s"),
-    RECOVERY(Severity.INFO, "recovery on %s"),
-    HANDOVER(Severity.INFO, "handover from %s"),
-    SYNC(Severity.INFO, "mirrors on %s"),
-    MERGE(Severity.INFO, "merge from %s"),
-    EVICTION(Severity.WARNING, "eviction of the mirrors on %s"),
-    LOSS(Severity.ERROR, "loss of the replicas on %s"),
-    PARTITIONED(Severity.ERROR, "node %s has a broken link");
+    JOINED(Severity.INFO, "Node %s joined the cluster"),
+    STOPPING(Severity.INFO, "Node %s is shutting down"),
+    DOWN(Severity.ERROR, "Node %s went down"),
+    RETURNED(Severity.INFO, "Node %s returned"),
+    WIPED(Severity.ERROR, "Node %s returned with an empty data directory"),
+    RESTARTED(Severity.WARNING, "Node %s restarted"),
+    REMOVED(Severity.WARNING, "Node %s left the cluster"),
+    MEMORY_ALARM(Severity.ERROR, "Node %s raised a memory alarm"),
+    MEMORY_CLEARED(Severity.INFO, "Node %s cleared its memory alarm"),
+    DISK_ALARM(Severity.ERROR, "Node %s raised a disk alarm"),
+    DISK_CLEARED(Severity.INFO, "Node %s cleared its disk alarm"),
+    SUSPENDED(Severity.ERROR, "Node %s is suspended, because its disk hangs"),
+    RESUMED(Severity.INFO, "The disk of node %s responds again"),
+    FAILOVER(Severity.WARNING, "Queues lost their leader on node %s"),
+    RECOVERY(Severity.INFO, "Queues got a leader again on node %s"),
+    HANDOVER(Severity.INFO, "Node %s handed over leaders"),
+    SYNC(Severity.INFO, "Mirrors on node %s caught up"),
+    MERGE(Severity.INFO, "Older messages were merged from node %s"),
+    EVICTION(Severity.WARNING, "Mirrors on node %s were evicted"),
+    LOSS(Severity.ERROR, "The replicas on node %s were lost"),
+    PARTITIONED(Severity.ERROR, "Node %s has a broken link");
 
     /** The reason of a {@link #DOWN} that is not a failure. */
     public static final String PLANNED_STOP = "It stopped as planned.";
@@ -47,7 +47,7 @@ public enum ClusterEvent {
     static String format(String eventName, String node) {
         return find(eventName)
                 .map(event -> event.template.replace("%s", node))
-                .orElse("node " + node + ": " + eventName);
+                .orElse("Node " + node + " had the event " + eventName);
     }
 
     static Severity severityOf(String eventName) {

@@ -34,8 +34,12 @@ public enum Severity {
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
         }
+        if (entry.topic().equals(TimelineEntry.SESSIONS)) {
+            return INFO;
+        }
         boolean isDestructive = DESTRUCTIVE_VERBS.contains(action.verb())
                 || Topics.isRemovingGet(entry)
+                || DroppedMessages.of(entry).isPresent()
                 || (action.verb().equals("delete") && KINDS_WITH_MESSAGES.contains(action.kind()));
         return isDestructive || !entry.result().outcome().equals(TimelineEntry.Result.DONE) ? WARNING : INFO;
     }

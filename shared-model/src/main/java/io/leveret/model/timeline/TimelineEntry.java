@@ -31,6 +31,12 @@ public record TimelineEntry(
     /** The topic of publishes and harmless gets by programs, and of requests that changed nothing. */
     public static final String TRAFFIC = "traffic";
 
+    /** The topic of the purges and deletions by AMQP clients, and of expired queues, if they dropped messages. */
+    public static final String CLIENTS = "clients";
+
+    /** The topic of MQTT sessions and durable STOMP subscriptions that ended with messages. */
+    public static final String SESSIONS = "sessions";
+
     /** Request header with the entry id that the admin server has assigned to the requested change. */
     public static final String ID_HEADER = "Leveret-Change";
 
@@ -66,6 +72,9 @@ public record TimelineEntry(
         public static final String PAGE = "page";
         public static final String API = "api";
         public static final String CLI = "cli";
+        public static final String AMQP = "amqp";
+        public static final String MQTT = "mqtt";
+        public static final String STOMP = "stomp";
 
         /** Sent by an admin server of release 1.0.0, which does not distinguish UI from API requests. */
         public static final String ADMIN = "admin";
@@ -85,6 +94,9 @@ public record TimelineEntry(
      * The kind is a word such as "policy" or "node". The vhost is empty for a cluster-wide object.
      */
     public record Action(String verb, String kind, String vhost, String name) {
+        /** The name in an entry that adds up the removals of several objects. */
+        public static final String SEVERAL = "*";
+
         private static final int MAX_KEYWORD_CHARS = 100;
         private static final int MAX_VHOST_CHARS = 255;
         private static final int MAX_NAME_CHARS = 2_000;

@@ -90,8 +90,11 @@ public record TimelineListing(List<Row> rows, boolean hasMore, int hiddenTraffic
         if (!topic.equals(TimelineEntry.TRAFFIC) && !topic.equals(TimelineEntry.REFUSED)) {
             // Hashes keep the key small. An error is not folded into one that names other queues.
             key.add(action);
-            // The gets of a polling consumer repeat, although each removes another number of messages.
-            key.add(Topics.isRemovingGet(entry) ? 0 : Objects.hashCode(result.reason()));
+            // The gets of a polling consumer and a client's purges repeat, although each has another count.
+            boolean isCountIgnored = Topics.isRemovingGet(entry)
+                    || topic.equals(TimelineEntry.CLIENTS)
+                    || topic.equals(TimelineEntry.SESSIONS);
+            key.add(isCountIgnored ? 0 : Objects.hashCode(result.reason()));
             key.add(Objects.hashCode(result.before()));
             key.add(Objects.hashCode(result.after()));
             key.add(Severity.of(entry) == Severity.ERROR ? entry.queues().hashCode() : 0);

@@ -166,9 +166,11 @@ public record TimelineQuery(
     }
 
     private boolean containsText(TimelineEntry entry) {
+        TimelineEntry.Action action = entry.action();
         return Stream.concat(
                         Stream.of(
                                 TimelineText.summary(entry),
+                                String.join(" ", action.verb(), action.kind(), action.name(), "in", action.vhost()),
                                 entry.author().user(),
                                 entry.result().reason()),
                         entry.queues().stream().flatMap(set -> set.names().stream()))

@@ -10,6 +10,8 @@ public final class Topics {
     public static final List<String> ALL = List.of(
             TimelineEntry.SETTINGS,
             TimelineEntry.OPERATIONS,
+            TimelineEntry.CLIENTS,
+            TimelineEntry.SESSIONS,
             TimelineEntry.CLUSTER,
             TimelineEntry.REFUSED,
             TimelineEntry.TRAFFIC);

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * @param id a UUID, identical on every node and admin
  * @param time when it was recorded, in ISO 8601
  * @param user who made the change; empty for a cluster event
- * @param via how the change was requested, such as {@code api}, {@code page} or {@code cli}
+ * @param via how the change was requested, such as {@code api}, {@code page}, {@code cli} or {@code amqp}
  * @param node the node that recorded it; empty if only an admin did
  * @param verb the action or event, such as {@code save}
  * @param kind the kind of object, such as {@code policy}
  * @param vhost the object's vhost; empty for a cluster-wide object
  * @param name the object's name
- * @param summary a phrase for people, such as {@code save policy ha in /}
+ * @param summary a sentence for people, such as {@code Saved policy ha in vhost /}
  * @param outcome {@code done}, {@code refused}, {@code unknown}, {@code started} or {@code unavailable}
  * @param reason explains the outcome or event; may be empty
  * @param before the object before the change; null if it did not exist, or the action has no such state

@@ -84,7 +84,7 @@ class ActionPagesIT {
             }
             assertThat(channel.messageCount("chore.dead")).isOne();
             operator.opens("/timeline");
-            operator.reads("main", "requeue dead letters of queue chore.dead");
+            operator.reads("main", "Requeued dead letters of queue chore.dead");
         }
     }
 

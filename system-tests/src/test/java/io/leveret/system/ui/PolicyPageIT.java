@@ -87,7 +87,7 @@ class PolicyPageIT {
         operator.reads("[aria-label=Done]", "is as it was before");
         awaitMirrors(cluster, 2);
         operator.opens("/timeline");
-        operator.reads("main", "delete policy ha-all", "save policy ha-all");
+        operator.reads("main", "Deleted policy ha-all", "Saved policy ha-all");
     }
 
     private static void keepTheExistingSettings(Operator operator, Cluster cluster) throws IOException {

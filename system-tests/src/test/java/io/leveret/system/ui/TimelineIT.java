@@ -51,7 +51,7 @@ class TimelineIT {
                 String form = "do=save&in=%2F&apply-to=all&priority=0&key1=ha-mode&value1=all&type1=String&name=" + name
                         + "&pattern=" + name;
                 assertThat(browser.post("/policies", form)).contains(name + " is saved");
-                assertThat(browser.get("/timeline")).containsOnlyOnce("save policy " + name);
+                assertThat(browser.get("/timeline")).containsOnlyOnce("Saved policy " + name);
             }
             assertThat(entries()).filteredOn(each -> isVia(each, "page")).hasSize(9);
 
@@ -91,15 +91,15 @@ class TimelineIT {
                 .filteredOn(each -> !isVia(each, "node"))
                 .extracting(each -> text(each, "user", "via", "summary", "outcome"))
                 .containsExactly(
-                        "guest|api|reset statistics of all nodes|done",
-                        "guest|api|import definitions all in /|done",
-                        "guest|api|save policy bad in /|refused",
-                        "guest|api|delete federation-upstream parameter up in /|done",
-                        "guest|api|save federation-upstream parameter up in /|done",
-                        "rmq-cli|cli|save permission tl in /|done",
-                        "rmq-cli|cli|save user tl|done",
-                        "rmq-cli|cli|save user tl|done");
-        assertThat(cluster.ctl(3, "timeline", "--kind", "user").out()).contains("save user tl", "password was set");
+                        "guest|api|Reset the statistics of all nodes|done",
+                        "guest|api|Imported definitions in vhost /|done",
+                        "guest|api|Tried to save policy bad in vhost /|refused",
+                        "guest|api|Deleted federation-upstream parameter up in vhost /|done",
+                        "guest|api|Saved federation-upstream parameter up in vhost /|done",
+                        "rmq-cli|cli|Set the permissions of user tl in vhost /|done",
+                        "rmq-cli|cli|Saved user tl|done",
+                        "rmq-cli|cli|Saved user tl|done");
+        assertThat(cluster.ctl(3, "timeline", "--kind", "user").out()).contains("Saved user tl", "password was set");
         assertThat(control.timeline(2).toString()).contains("amqp://u:").doesNotContain("hunter2", hash);
         HttpRequest asUser = HttpRequest.newBuilder(URI.create(cluster.adminUrl() + "/api/timeline"))
                 .header("Authorization", "Basic " + Base64.getEncoder().encodeToString("tl:hunter2".getBytes()))
@@ -108,7 +108,7 @@ class TimelineIT {
                         .send(asUser, HttpResponse.BodyHandlers.ofString())
                         .body())
                 .contains("save policy bad")
-                .doesNotContain("save user", "permission", "parameter", "joined");
+                .doesNotContain("Saved user", "permission", "parameter", "joined");
         cluster.api("DELETE", "/api/users/tl", "");
         for (String query : List.of("last=0", "last=1001", "last=x", "severity=x")) {
             assertThat(cluster.api("GET", "/api/timeline?" + query, "").status())
@@ -137,14 +137,14 @@ class TimelineIT {
 
         await().untilAsserted(() -> assertThat(summaries())
                 .containsSubsequence(
-                        "failover from " + lost + ": 20 queues promoted",
-                        "node " + lost + " went down",
-                        "save policy last in /"));
+                        "Queues lost their leader on node " + lost + ": 20 queues promoted",
+                        "Node " + lost + " went down",
+                        "Saved policy last in vhost /"));
         Files.writeString(cluster.data(3).resolve("metadata/timeline"), "corrupt");
         cluster.restart(3);
 
         await().untilAsserted(() -> assertThat(summaries())
-                .containsSubsequence("mirrors on " + lost + ": 20 queues synchronised", "node " + lost + " returned"));
+                .containsSubsequence("Mirrors on node " + lost + " caught up: 20 queues synchronised", "Node " + lost + " returned"));
         assertThat(summaries()).filteredOn(each -> each.contains("queue")).hasSize(2);
         await().untilAsserted(() ->
                 assertThat(control.get(3, "/timeline?last=1000")).isEqualTo(control.get(1, "/timeline?last=1000")));
@@ -160,7 +160,7 @@ class TimelineIT {
 
         Alternating browser = new Alternating(List.of(cluster.adminUrl()));
         assertThat(browser.get("/timeline"))
-                .contains("purge queue wages", "3 messages were dropped", "policy wages-cap", "Show traffic");
+                .contains("Purged queue wages", "3 messages were dropped", "policy wages-cap", "Show traffic");
         assertThat(browser.get("/timeline?name=webhooks")).contains("250 times between");
         assertThat(cluster.get("/api/timeline?user=guest&last=2").findValuesAsString("verb"))
                 .containsExactly("publish to", "publish to", "purge", "save");
@@ -168,10 +168,10 @@ class TimelineIT {
                 .filteredOn("publish to"::equals)
                 .hasSize(200);
         assertThat(cluster.ctl(2, "timeline", "--formatter", "json").out().lines())
-                .anyMatch(line -> line.contains("purge queue wages"))
-                .filteredOn(line -> line.contains("publish to"))
+                .anyMatch(line -> line.contains("Purged queue wages"))
+                .filteredOn(line -> line.contains("Published to"))
                 .hasSizeGreaterThan(1);
-        assertThat(cluster.ctl(2, "timeline", "--kind", "queue").out()).contains("purge queue wages");
+        assertThat(cluster.ctl(2, "timeline", "--kind", "queue").out()).contains("Purged queue wages");
     }
 
     private void publish(String queue, int count) throws Exception {
@@ -190,7 +190,7 @@ class TimelineIT {
         long usual = cluster.get("/api/nodes/" + Cluster.name(2))
                 .path("disk_free_limit")
                 .asLong();
-        String alarm = "disk alarm on " + Cluster.name(2);
+        String alarm = "Node " + Cluster.name(2) + " raised a disk alarm";
         control.send(2, "PUT", "/node/disk-limit", "{'bytes':" + (1L << 60) + "}");
         try {
             await().untilAsserted(() -> assertThat(summaries()).contains(alarm));
@@ -198,7 +198,7 @@ class TimelineIT {
             control.send(2, "PUT", "/node/disk-limit", "{'bytes':" + usual + "}");
         }
         await().untilAsserted(() -> assertThat(summaries())
-                .containsSubsequence(alarm + " cleared", alarm, "set the disk limit of node " + Cluster.name(2)));
+                .containsSubsequence(alarm.replace("raised a", "cleared its"), alarm, "Set the disk limit of node " + Cluster.name(2)));
     }
 
     /** Those of this test, the newest first. */

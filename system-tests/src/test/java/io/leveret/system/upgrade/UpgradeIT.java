@@ -295,7 +295,7 @@ class UpgradeIT {
         cluster.restartAdmin(1, 2, 3);
         // An old CLI and an old admin at a new node, and a new admin at an old node.
         assertThat(cluster.get("/api/timeline?last=1000").findValuesAsString("summary"))
-                .containsOnlyOnce("save vhost through1", "save policy through1 in /", "save policy through3 in /");
+                .containsOnlyOnce("Saved vhost through1", "Saved policy through1 in vhost /", "Saved policy through3 in vhost /");
     }
 
     /** Node 3 must not take a silence of one reason for one of all reasons. */
@@ -405,6 +405,9 @@ class UpgradeIT {
             channel.txCommit();
             assertThat(channel.queueDelete("retries").getMessageCount()).isOne();
         }
+        // The old node stores and lists the entry, although it does not know its topic.
+        await().untilAsserted(() -> assertThat(cluster.ctl(3, "timeline", "--name", "retries").out())
+                .contains("amqp", "1 message was dropped."));
     }
 
     private void expectTools(Path release, int node) throws Exception {

@@ -266,8 +266,8 @@ class BrowserTest extends BrowserFixture {
         browser.get(url("/timeline"));
         await().until(ExpectedConditions.titleIs("Timeline · Leveret"));
         assertThat(browser.findElement(By.tagName("main")).getText())
-                .contains("clear max-queues of")
-                .contains("set max-queues of");
+                .contains("Cleared the limit max-queues")
+                .contains("Set the limit max-queues");
         complainsOfNothing();
     }
 
@@ -451,7 +451,7 @@ class BrowserTest extends BrowserFixture {
                 "policies",
                 "operator-policies",
                 "definitions",
-                "history")) {
+                "timeline")) {
             browser.get(url("/" + page));
             assertThat(browser.findElements(By.tagName("h1"))).as(page).hasSize(1);
             assertThat(browser.findElements(By.cssSelector("nav.tabs")))

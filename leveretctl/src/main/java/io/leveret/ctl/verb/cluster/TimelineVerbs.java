@@ -46,7 +46,7 @@ public final class TimelineVerbs {
             Option.withValue(
                     "--topic",
                     "<topic>",
-                    "settings, operations, cluster, refused, traffic, audit (all but traffic) or all"),
+                    "settings, operations, clients, sessions, cluster, refused, traffic, audit (all but traffic) or all"),
             Option.withValue("--since", "<time>", "An age such as 15m, 2h or 7d, or a time in UTC"),
             Option.withValue("--until", "<time>", "Like --since"),
             Option.withValue("--cursor", "<cursor>", "Continues an earlier listing, which prints this value"));

@@ -52,6 +52,6 @@ class TimelineVerbsTest extends CtlTest {
         answers.put("GET /node/timeline?after=n", page.formatted(entry.formatted(1, "purge"), false));
 
         assertThat(run("timeline", "--last", "1").out())
-                .containsSubsequence("purge queue q in /\tdone\t\twarning", "publish to queue q");
+                .containsSubsequence("Purged queue q in vhost /\tdone\t\twarning", "Published to queue q");
     }
 }

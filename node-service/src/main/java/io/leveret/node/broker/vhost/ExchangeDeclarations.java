@@ -10,6 +10,7 @@ import io.leveret.model.definition.BindingDefinition.Kind;
 import io.leveret.model.definition.ExchangeDefinition;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.timeline.DroppedMessages;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -18,6 +19,8 @@ import io.leveret.node.broker.definitions.EquivalenceCheck;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.exchange.Exchange;
 import io.leveret.node.broker.message.FieldTableCodec;
+import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.Removal;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +34,14 @@ final class ExchangeDeclarations {
     private final Definitions definitions;
     private final QueueDirectory queues;
     private final DefinitionSubmitter submitter;
+    private final RemovalReporter removals;
 
-    ExchangeDeclarations(Definitions definitions, QueueDirectory queues, DefinitionSubmitter submitter) {
+    ExchangeDeclarations(
+            Definitions definitions, QueueDirectory queues, DefinitionSubmitter submitter, RemovalReporter removals) {
         this.definitions = definitions;
         this.queues = queues;
         this.submitter = submitter;
+        this.removals = removals;
     }
 
     /** Declares an exchange. If {@code absentError} is not null, fails with it instead of creating the exchange. */
@@ -160,7 +166,21 @@ final class ExchangeDeclarations {
     }
 
     CompletionStage<Void> delete(ExchangeName name, boolean ifUnused) {
-        return ignoreNotFound(submitter.submit(new DefinitionChange.DeleteExchange(name, ifUnused)));
+        DefinitionChange change = new DefinitionChange.DeleteExchange(name, ifUnused);
+        ExchangeDefinition exchange = definitions.image().exchange(name);
+        // Only an unconditional deletion drops the delayed messages.
+        QueueHandle delayed = exchange != null && DelayQueue.isNeededBy(exchange) && !ifUnused
+                ? queues.find(DelayQueue.nameFor(name))
+                : null;
+        if (delayed == null) {
+            return ignoreNotFound(submitter.submit(change));
+        }
+        return ignoreNotFound(removals.fetchCounts(delayed)
+                .thenCompose(counts -> submitter.submit(change).thenApply(outcome -> {
+                    removals.report(Removal.ofDeletion(
+                            name, counts == null ? DroppedMessages.UNKNOWN : DroppedMessages.exactly(counts.messages())));
+                    return outcome;
+                })));
     }
 
     CompletionStage<Void> bind(BindingDefinition binding) {

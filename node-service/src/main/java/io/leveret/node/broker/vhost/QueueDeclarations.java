@@ -57,12 +57,12 @@ final class QueueDeclarations {
     private final QueueDeletions deletions;
 
     QueueDeclarations(
-            VhostName vhost, VhostServices services, DefinitionSubmitter submitter, ExclusiveQueues exclusives) {
+            VhostName vhost, VhostServices services, DefinitionSubmitter submitter, ExclusiveQueues exclusives, RemovalReporter removals) {
         this.vhost = vhost;
         this.services = services;
         this.submitter = submitter;
         this.exclusives = exclusives;
-        this.deletions = new QueueDeletions(services, submitter);
+        this.deletions = new QueueDeletions(services, submitter, removals);
     }
 
     /** Declares a queue after any pending deletion, since a reconnecting client may redeclare exclusive queues. */
@@ -378,7 +378,7 @@ final class QueueDeclarations {
                 : services.definitions().fetchLatest();
         return known.thenCompose(
                         image -> Objects.equals(image.owner(name), parseOwner(owner)) && image.owner(name) != null
-                                ? new QueueDeletions(services, internal)
+                                ? new QueueDeletions(services, internal, new RemovalReporter(services, null))
                                         .deleteExclusive(name, image.owner(name))
                                         .thenApply(outcome -> true)
                                 : CompletableFuture.completedFuture(true))

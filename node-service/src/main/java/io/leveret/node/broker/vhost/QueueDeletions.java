@@ -6,19 +6,19 @@ import static io.leveret.node.broker.vhost.DefinitionSubmitter.refused;
 import static io.leveret.node.broker.vhost.DefinitionSubmitter.translate;
 
 import io.leveret.model.QueueName;
+import io.leveret.model.timeline.DroppedMessages;
 import io.leveret.node.broker.definitions.DefinitionChange.DeleteQueueIfOwner;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.Outcome;
 import io.leveret.node.broker.definitions.PassiveGuard;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.queue.DeletionRequest;
-import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.Removal;
 import io.leveret.node.broker.vhost.BrokerException.Kind;
-import io.leveret.node.runtime.Cancellable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,14 +29,15 @@ import org.slf4j.LoggerFactory;
  */
 final class QueueDeletions {
     private static final Logger LOG = LoggerFactory.getLogger(QueueDeletions.class);
-    private static final long COUNTS_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final VhostServices services;
     private final DefinitionSubmitter submitter;
+    private final RemovalReporter removals;
 
-    QueueDeletions(VhostServices services, DefinitionSubmitter submitter) {
+    QueueDeletions(VhostServices services, DefinitionSubmitter submitter, RemovalReporter removals) {
         this.services = services;
         this.submitter = submitter;
+        this.removals = removals;
     }
 
     /** Deletes the queue of the given owner, if it still exists, and returns its ready and retrying message count. */
@@ -63,17 +64,42 @@ final class QueueDeletions {
     }
 
     private CompletionStage<Long> deleteUnconditionally(QueueHandle queue, DeleteQueueIfOwner change) {
-        // The count only appears in the response, so do not wait indefinitely for a leader.
-        CompletableFuture<@Nullable QueueCounts> fetched = new CompletableFuture<>();
-        Cancellable timeout = services.timers().schedule(() -> fetched.complete(null), COUNTS_TIMEOUT_NANOS);
-        queue.counts().whenComplete((counts, error) -> fetched.complete(counts));
-        return fetched.thenCompose(counts -> {
-            timeout.cancel();
-            return counts == null
-                    ? submit(change, 0).thenApply(outcome -> 0L)
-                    : queue.drainDeadLetters()
-                            .thenCompose(pending -> submit(change, pending))
-                            .thenApply(outcome -> counts.queued());
+        boolean isReported = removals.covers(queue.name());
+        return removals.fetchCounts(queue).thenCompose(counts -> {
+            if (counts == null) {
+                CompletionStage<Long> deleted = submit(change, 0).thenApply(outcome -> 0L);
+                return isReported ? report(queue, deleted, DroppedMessages.UNKNOWN) : deleted;
+            }
+            return queue.drainDeadLetters().thenCompose(pending -> {
+                Supplier<CompletionStage<Long>> deletion =
+                        () -> submit(change, pending).thenApply(outcome -> counts.queued());
+                if (!isReported) {
+                    return deletion.get();
+                }
+                return counts.unacked() == 0
+                        ? report(queue, deletion.get(), DroppedMessages.NONE)
+                        : countUnacked(queue).thenCompose(unacked -> report(queue, deletion.get(), unacked));
+            });
+        });
+    }
+
+    /**
+     * Counts the messages that the response to the client omits. Pending dead letters are among them, so this must
+     * follow their drain. Unlike {@link QueueHandle#counts}, it is not a use of the queue.
+     */
+    private static CompletionStage<DroppedMessages> countUnacked(QueueHandle queue) {
+        return queue.statistics().thenApply(stats -> {
+            if (stats != null) {
+                return DroppedMessages.exactly(stats.unacked());
+            }
+            return queue.isDeleted() ? DroppedMessages.NONE : DroppedMessages.UNKNOWN;
+        });
+    }
+
+    private CompletionStage<Long> report(QueueHandle queue, CompletionStage<Long> deleted, DroppedMessages unacked) {
+        return deleted.thenApply(queued -> {
+            removals.report(Removal.ofDeletion(queue.name(), unacked.plus(DroppedMessages.exactly(queued))));
+            return queued;
         });
     }
 
@@ -87,21 +113,30 @@ final class QueueDeletions {
         } else if (passiveReason != null) {
             return refused(Kind.PRECONDITION_FAILED, passiveReason);
         }
-        return queue.drainDeadLetters().thenCompose(pending -> {
-            CompletionStage<DeletionRequest.Result> atomic = queue.deleteIf(request);
-            if (atomic == null) {
-                return requireDeleted(queue, queue.counts().thenApply(counts -> request.evaluate(counts, pending)))
-                        .thenCompose(count -> queue.isDeleted()
-                                ? CompletableFuture.completedFuture(0L)
-                                : submit(change, pending).thenApply(outcome -> count));
-            }
-            return requireDeleted(queue, atomic).thenCompose(count -> {
-                logDropped(queue.name(), request.ifEmpty() ? 0 : pending);
-                return services.definitions()
-                        .fetchLatest()
-                        .thenCompose(latest -> submitter.awaitPropagation())
-                        .thenApply(ignored -> count);
-            });
+        boolean isReported = removals.covers(queue.name());
+        return queue.drainDeadLetters()
+                .thenCompose(pending -> isReported
+                        ? countUnacked(queue)
+                                .thenCompose(
+                                        unacked -> report(queue, deleteDrained(queue, change, request, pending), unacked))
+                        : deleteDrained(queue, change, request, pending));
+    }
+
+    private CompletionStage<Long> deleteDrained(
+            QueueHandle queue, DeleteQueueIfOwner change, DeletionRequest request, long pending) {
+        CompletionStage<DeletionRequest.Result> atomic = queue.deleteIf(request);
+        if (atomic == null) {
+            return requireDeleted(queue, queue.counts().thenApply(counts -> request.evaluate(counts, pending)))
+                    .thenCompose(count -> queue.isDeleted()
+                            ? CompletableFuture.completedFuture(0L)
+                            : submit(change, pending).thenApply(outcome -> count));
+        }
+        return requireDeleted(queue, atomic).thenCompose(count -> {
+            logDropped(queue.name(), request.ifEmpty() ? 0 : pending);
+            return services.definitions()
+                    .fetchLatest()
+                    .thenCompose(latest -> submitter.awaitPropagation())
+                    .thenApply(ignored -> count);
         });
     }
 

@@ -21,10 +21,12 @@ import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.exchange.RouteTrace;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.Removal;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,7 @@ public final class VirtualHost {
     private final PolicyMatcherCache policies;
     private final Firehose firehose;
     private final ExclusiveQueues exclusiveQueues;
+    private final RemovalReporter removals;
     private final QueueDeclarations queues;
     private final ExchangeDeclarations exchanges;
 
@@ -67,11 +70,12 @@ public final class VirtualHost {
                 message -> tracer.publish(publishPath(PublishSource.NOTICE), message));
         this.exclusiveQueues = new ExclusiveQueues(services.definitions());
         DefinitionSubmitter submitter = new DefinitionSubmitter(services.definitions(), Definitions.INTERNAL_AUTHOR);
-        this.queues = new QueueDeclarations(name, services, submitter, exclusiveQueues);
-        this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), submitter);
+        this.removals = new RemovalReporter(services, null);
+        this.queues = new QueueDeclarations(name, services, submitter, exclusiveQueues, removals);
+        this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), submitter, removals);
     }
 
-    private VirtualHost(VirtualHost original, String author) {
+    private VirtualHost(VirtualHost original, String author, @Nullable Consumer<Removal> onRemoved) {
         this.name = original.name;
         this.services = original.services;
         this.declareCount = original.declareCount;
@@ -80,13 +84,24 @@ public final class VirtualHost {
         this.firehose = original.firehose;
         this.exclusiveQueues = original.exclusiveQueues;
         DefinitionSubmitter submitter = new DefinitionSubmitter(services.definitions(), author);
-        this.queues = new QueueDeclarations(name, services, submitter, exclusiveQueues);
-        this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), submitter);
+        this.removals = new RemovalReporter(services, onRemoved);
+        this.queues = new QueueDeclarations(name, services, submitter, exclusiveQueues, removals);
+        this.exchanges = new ExchangeDeclarations(services.definitions(), services.queues(), submitter, removals);
     }
 
     /** Returns a view of this vhost whose declarations and deletions are attributed to the given user in events. */
     public VirtualHost asUser(String author) {
-        return new VirtualHost(this, author);
+        return new VirtualHost(this, author, null);
+    }
+
+    /** Like {@link #asUser(String)}, and reports each purge or deletion that drops messages before it completes. */
+    public VirtualHost asUser(String author, Consumer<Removal> onRemoved) {
+        return new VirtualHost(this, author, onRemoved);
+    }
+
+    /** Returns a view for a client's connection, whose removals are recorded in the timeline. */
+    public VirtualHost asClient(Removal.Requester client) {
+        return asUser(client.user(), removal -> services.removals().onRemoved(removal, client));
     }
 
     public VhostName name() {
@@ -202,7 +217,15 @@ public final class VirtualHost {
     /** Removes the ready messages of a queue, and returns their number. */
     public CompletionStage<Long> purge(String queue, String owner) {
         return openQueue(queue, owner)
-                .thenCompose(QueueHandle::purge)
+                .thenCompose(handle -> {
+                    boolean isReported = removals.covers(handle.name());
+                    return handle.purge().thenApply(count -> {
+                        if (isReported) {
+                            removals.report(Removal.ofPurge(handle.name(), count));
+                        }
+                        return count;
+                    });
+                })
                 .exceptionallyCompose(error -> DefinitionSubmitter.failed(DefinitionSubmitter.translate(error)));
     }
 

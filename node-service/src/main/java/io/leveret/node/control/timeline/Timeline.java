@@ -2,6 +2,7 @@ package io.leveret.node.control.timeline;
 
 import io.leveret.model.NodeName;
 import io.leveret.model.timeline.ClusterEvent;
+import io.leveret.model.timeline.DroppedMessages;
 import io.leveret.model.timeline.QueueSet;
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineEntry.Action;
@@ -10,6 +11,8 @@ import io.leveret.model.timeline.TimelineEntry.Result;
 import io.leveret.model.timeline.TimelineListing;
 import io.leveret.model.timeline.TimelinePage;
 import io.leveret.model.timeline.TimelineQuery;
+import io.leveret.model.timeline.TimelineText;
+import io.leveret.node.broker.queue.Removal;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
@@ -71,6 +74,7 @@ public final class Timeline implements AutoCloseable {
     private final MetadataStore store;
     private final TimelineLog log = new TimelineLog();
     private final Queue<Runnable> tasks = new ArrayBlockingQueue<>(MAX_QUEUED_TASKS);
+    private final RemovalCoalescer removals = new RemovalCoalescer();
     private final String cursorPrefix;
     private final TimelineFile file;
     private final TimelinePeers peers;
@@ -122,7 +126,7 @@ public final class Timeline implements AutoCloseable {
         if (entries.isEmpty()) {
             return;
         }
-        entries.forEach(log::add);
+        entries.forEach(this::addOwn);
         worker.wakeUp();
         try {
             peers.push(deps.clusterId(), entries).get(PUSH_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
@@ -163,6 +167,13 @@ public final class Timeline implements AutoCloseable {
                 List.of()))));
     }
 
+    /** Records a purge or deletion that did not come through the control API. Never blocks. */
+    public void recordRemoval(Removal removal, Removal.Requester requester) {
+        if (removals.add(removal, requester, nowMillis(), deps.clock().currentTimeMillis())) {
+            worker.wakeUp();
+        }
+    }
+
     /** Records a planned stop of this node. Blocks like {@link #record}. */
     public void recordStopping() {
         record(toEntry(newId(), nextPosition(), ClusterEvent.STOPPING, store.localNode(), null, List.of()));
@@ -195,6 +206,11 @@ public final class Timeline implements AutoCloseable {
         String sequence = cursor.startsWith(cursorPrefix) ? cursor.substring(cursorPrefix.length()) : "";
         TimelineLog.Slice slice = log.readAfter(sequence.matches("[0-9]{1,18}") ? Long.parseLong(sequence) : 0);
         return new TimelinePage(deps.clusterId(), slice.entries(), cursorPrefix + slice.last(), slice.hasMore());
+    }
+
+    /** Returns all entries, newest first. */
+    public List<TimelineEntry> entries() {
+        return log.newestFirst();
     }
 
     /** Lists the entries that the parameters of a {@link TimelineQuery} select. */
@@ -249,9 +265,35 @@ public final class Timeline implements AutoCloseable {
     @SuppressWarnings("FutureReturnValueIgnored") // a node that misses the push pulls the entries
     private void addAndPush(List<TimelineEntry> entries) {
         if (!entries.isEmpty()) {
-            entries.forEach(log::add);
+            entries.forEach(this::addOwn);
             peers.push(deps.clusterId(), entries);
         }
+    }
+
+    /** Adds an entry that this node has created, and logs it if messages were dropped. */
+    private void addOwn(TimelineEntry entry) {
+        log.add(entry);
+        if (DroppedMessages.of(entry).isPresent()) {
+            LOG.info(
+                    "{}: {}. {}",
+                    TimelineText.author(entry),
+                    TimelineText.summary(entry),
+                    entry.result().reason());
+        }
+    }
+
+    private void recordRemovals(long nowMillis) {
+        addAndPush(removals.drain(nowMillis).stream()
+                .map(item -> new TimelineEntry(
+                        newId(),
+                        log.nextOrder(item.timeMillis()),
+                        item.timeMillis(),
+                        item.topic(),
+                        new Author(item.user(), item.via(), store.localNode().value()),
+                        item.action(),
+                        new Result(Result.DONE, item.reason(), null, null),
+                        List.of()))
+                .toList());
     }
 
     private TimelineEntry toEntry(
@@ -281,6 +323,7 @@ public final class Timeline implements AutoCloseable {
         runIsolated(() -> {
             long now = nowMillis();
             recordEvents(detector.drainFinishedBursts(store.cluster(), now));
+            recordRemovals(now);
             if (now >= nextPullMillis) {
                 nextPullMillis = now + PULL_INTERVAL_MILLIS;
                 pull();
@@ -290,7 +333,7 @@ public final class Timeline implements AutoCloseable {
                 nextSaveMillis = file.isFailing() ? now + PULL_INTERVAL_MILLIS : now;
             }
         });
-        return detector.isCollecting()
+        return detector.isCollecting() || removals.hasSums()
                 ? MIN_STEP_DELAY_NANOS
                 : Math.max(MIN_STEP_DELAY_NANOS, TimeUnit.MILLISECONDS.toNanos(nextPullMillis - nowMillis()));
     }
@@ -327,6 +370,7 @@ public final class Timeline implements AutoCloseable {
         runTasks();
         runIsolated(() -> {
             recordEvents(detector.drainFinishedBursts(store.cluster(), Long.MAX_VALUE));
+            recordRemovals(Long.MAX_VALUE);
             file.save();
         });
     }

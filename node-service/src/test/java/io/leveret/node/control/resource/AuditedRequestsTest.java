@@ -130,6 +130,19 @@ class AuditedRequestsTest {
     }
 
     @Test
+    void theDeletionOfAVhostHasItsCount() {
+        expect(201, node.ask("PUT", "/vhosts/gone", "{}"));
+        for (String queue : List.of("a", "b")) {
+            expect(201, node.ask("PUT", "/queues/gone/" + queue, "{}"));
+            String message = "{\"routing_key\":\"" + queue + "\",\"payload\":\"m\",\"properties\":{}}";
+            expect(200, node.ask("POST", "/exchanges/gone/amq.default/publish", message));
+        }
+        expect(204, node.ask("DELETE", "/vhosts/gone", ""));
+
+        assertThat(list("last=1", "reason")).containsExactly("2 messages were dropped.");
+    }
+
+    @Test
     void aBadFilterIsRefused() {
         expect(400, "'since' must be", node.get("/timeline?since=yesterday"));
     }

@@ -405,8 +405,8 @@ class MessageBrowserTest {
                 == 201);
 
         assertThat(node.get("/timeline?last=1000").body())
-                .contains("delete messages from queue audited")
-                .doesNotContain("sesame", "requeue dead letters of queue audited");
+                .contains("Deleted messages from queue audited")
+                .doesNotContain("sesame", "dead letters of queue audited");
     }
 
     @Test

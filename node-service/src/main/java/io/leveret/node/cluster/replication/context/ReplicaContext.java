@@ -5,6 +5,7 @@ import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.discard.DiscardSamples;
 import io.leveret.node.broker.discard.OutcomeRegistry;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.queue.Removal;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.queue.core.KeyMemory;
 import io.leveret.node.broker.queue.core.MemoryBudget;
@@ -60,6 +61,7 @@ public final class ReplicaContext {
     private volatile @Nullable DeadLetterSinkFactory deadLetterSinkFactory;
     private volatile @Nullable DeliveryMemory deliveryMemory;
     private volatile @Nullable Origins origins;
+    private volatile Removal.Listener removals = Removal.Listener.NONE;
 
     /** The services through which leaders reach the nodes of their publishers and consumers. */
     public record Origins(OriginSink sink, UsageSource usage, ClaimSource claims) {}
@@ -98,6 +100,14 @@ public final class ReplicaContext {
                         settings.mirrorLagNanos(),
                         new MirrorLinks(store, node -> nodeNumbers().name(node), this::link, peerBacklog, totals),
                         clock::nanoTime);
+    }
+
+    public Removal.Listener removals() {
+        return removals;
+    }
+
+    public void setRemovalListener(Removal.Listener listener) {
+        removals = listener;
     }
 
     public NodeNumbers nodeNumbers() {

@@ -1,6 +1,8 @@
 package io.leveret.node.cluster.replication.leader;
 
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
+import io.leveret.model.timeline.DroppedMessages;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.Definitions;
 import io.leveret.node.broker.definitions.DefinitionsImage;
@@ -10,6 +12,7 @@ import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.DeletionRequest;
 import io.leveret.node.broker.queue.QueueStatistics;
+import io.leveret.node.broker.queue.Removal;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.core.LeaderSubscription;
 import io.leveret.node.broker.queue.core.LiveMessage;
@@ -237,6 +240,19 @@ public final class QueueDeleter implements AutoDelete.Host {
             outcome = MessageOutcome.QUEUE_LOST;
         }
         queue.onDeleted(outcome, lastImage);
+        if (outcome == MessageOutcome.QUEUE_EXPIRED) {
+            recordExpiry(lastImage.queue(replica.name()));
+        }
+    }
+
+    private void recordExpiry(@Nullable QueueDefinition definition) {
+        long count = replica.state().queue().live().count();
+        if (count > 0 && definition != null && Removal.isRecorded(definition)) {
+            context.removals()
+                    .onRemoved(
+                            Removal.ofDeletion(replica.name(), DroppedMessages.exactly(count)),
+                            Removal.Requester.EXPIRY);
+        }
     }
 
     void close() {

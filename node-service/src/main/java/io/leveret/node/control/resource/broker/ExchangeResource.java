@@ -44,7 +44,9 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -220,8 +222,14 @@ public final class ExchangeResource {
 
     private HandlerResponse delete(ControlRequest request) {
         ExchangeName name = requireDeletable(request);
-        Await.result(resources.vhost(request, name.vhost()).deleteExchange(name.value(), request.flag("if-unused")));
-        return HandlerResponse.noContent();
+        AtomicReference<HandlerResponse> response = new AtomicReference<>(HandlerResponse.noContent());
+        Await.result(resources
+                .vhost(name.vhost())
+                .asUser(
+                        request.author(),
+                        removal -> response.set(HandlerResponse.noContent().withAuditNote(removal.dropped().text())))
+                .deleteExchange(name.value(), request.flag("if-unused")));
+        return Objects.requireNonNull(response.get());
     }
 
     // ---- bindings

@@ -10,6 +10,7 @@ import io.leveret.model.api.PeerOperations;
 import io.leveret.model.api.QueueOperations;
 import io.leveret.model.control.QueueAction;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.timeline.DroppedMessages;
 import io.leveret.model.view.ConsumerView;
 import io.leveret.model.view.QueueView;
 import io.leveret.node.broker.auth.AccessRefusedException;
@@ -43,7 +44,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
@@ -284,14 +284,7 @@ public final class QueueResource {
         QueueCounts counts = handle == null || placement == null || placement.leader() == null
                 ? null
                 : Await.resultOrNull(handle.counts(), COUNTS_TIMEOUT);
-        return counts == null
-                ? "The number of dropped messages is unknown, because no leader responded."
-                : describeDropped(counts.messages());
-    }
-
-    private static String describeDropped(long count) {
-        return String.format(
-                Locale.ROOT, count == 1 ? "%,d message was dropped." : "%,d messages were dropped.", count);
+        return (counts == null ? DroppedMessages.UNKNOWN : DroppedMessages.exactly(counts.messages())).text();
     }
 
     private HandlerResponse purge(ControlRequest request) {
@@ -310,7 +303,7 @@ public final class QueueResource {
         } else {
             count = Await.result(resources.vhost(name.vhost()).purge(name.value(), NO_OWNER));
         }
-        return HandlerResponse.noContent().withAuditNote(describeDropped(count));
+        return HandlerResponse.noContent().withAuditNote(DroppedMessages.exactly(count).text());
     }
 
     private HandlerResponse runAction(ControlRequest request) {

@@ -9,6 +9,7 @@ import io.leveret.model.definition.ParameterDefinition;
 import io.leveret.model.definition.PermissionDefinition;
 import io.leveret.model.definition.QueueType;
 import io.leveret.model.definition.VhostDefinition;
+import io.leveret.model.timeline.DroppedMessages;
 import io.leveret.model.view.ConnectionView;
 import io.leveret.model.view.MessageStats;
 import io.leveret.model.view.OverviewView.QueueTotals;
@@ -39,6 +40,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -254,7 +256,24 @@ public final class VhostResource {
     }
 
     private HandlerResponse delete(ControlRequest request) {
-        return handleDeletion(request, deletion -> resources.submitAndRespond(request, deletion));
+        String note = countMessages(request.vhost()).text();
+        return handleDeletion(request, deletion -> resources.submitAndRespond(request, deletion))
+                .withAuditNote(note);
+    }
+
+    /** Counts the messages of a vhost, including delayed ones. The count is exact if every queue has reported. */
+    private DroppedMessages countMessages(VhostName vhost) {
+        int queueCount = resources.store().cluster().placements(vhost).size();
+        if (queueCount == 0) {
+            return DroppedMessages.NONE;
+        }
+        List<QueueReport> counted = OverviewResource.flatten(
+                        resources.cluster().reports(Set.of(Part.QUEUES), new Selection(vhost, null)),
+                        NodeReport::queues)
+                .stream()
+                .filter(queue -> queue.figures() != null && queue.figures().messages() != null)
+                .toList();
+        return new DroppedMessages(Totals.queueTotals(counted).messages(), counted.size() >= queueCount);
     }
 
     private HandlerResponse previewDeletion(ControlRequest request) {
