@@ -44,6 +44,8 @@ public enum Query {
                     "Selects a topic. audit is every topic except traffic.",
                     "settings",
                     "operations",
+                    "clients",
+                    "sessions",
                     "cluster",
                     "refused",
                     "traffic",

@@ -91,9 +91,7 @@ public record TimelineListing(List<Row> rows, boolean hasMore, int hiddenTraffic
             // Hashes keep the key small. An error is not folded into one that names other queues.
             key.add(action);
             // The gets of a polling consumer and a client's purges repeat, although each has another count.
-            boolean isCountIgnored = Topics.isRemovingGet(entry)
-                    || topic.equals(TimelineEntry.CLIENTS)
-                    || topic.equals(TimelineEntry.SESSIONS);
+            boolean isCountIgnored = Topics.isRemovingGet(entry) || Topics.isOfClients(topic);
             key.add(isCountIgnored ? 0 : Objects.hashCode(result.reason()));
             key.add(Objects.hashCode(result.before()));
             key.add(Objects.hashCode(result.after()));

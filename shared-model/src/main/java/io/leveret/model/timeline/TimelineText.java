@@ -27,8 +27,7 @@ public final class TimelineText {
     public static String summary(TimelineEntry entry) {
         TimelineEntry.Action action = entry.action();
         if (!entry.topic().equals(TimelineEntry.CLUSTER)) {
-            boolean isSum = action.name().equals(TimelineEntry.Action.SEVERAL)
-                    && (entry.topic().equals(TimelineEntry.CLIENTS) || entry.topic().equals(TimelineEntry.SESSIONS));
+            boolean isSum = action.name().equals(TimelineEntry.Action.SEVERAL) && Topics.isOfClients(entry.topic());
             return RequestText.sentence(
                     isSum
                             ? new TimelineEntry.Action(action.verb(), "several " + action.kind() + "s", action.vhost(), "")

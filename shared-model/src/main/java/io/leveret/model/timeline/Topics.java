@@ -41,6 +41,11 @@ public final class Topics {
         return entry.topic();
     }
 
+    /** Whether a topic holds the removals of clients, of which one entry may add up many. */
+    public static boolean isOfClients(String topic) {
+        return topic.equals(TimelineEntry.CLIENTS) || topic.equals(TimelineEntry.SESSIONS);
+    }
+
     /** Whether the entry is a get that removed messages. Only such a get succeeds with a reason: their number. */
     static boolean isRemovingGet(TimelineEntry entry) {
         return entry.action().verb().equals(GET_VERB)

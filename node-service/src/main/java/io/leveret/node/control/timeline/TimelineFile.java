@@ -3,7 +3,6 @@ package io.leveret.node.control.timeline;
 import io.leveret.model.Causes;
 import io.leveret.model.server.ConditionLog;
 import io.leveret.model.timeline.TimelineEntry;
-import io.leveret.model.timeline.Topics;
 import io.leveret.node.control.http.Json;
 import io.leveret.node.runtime.AtomicFile;
 import java.io.ByteArrayOutputStream;
@@ -30,7 +29,7 @@ final class TimelineFile {
     private static final Logger LOG = LoggerFactory.getLogger(TimelineFile.class);
 
     /** File size that triggers a rewrite: twice the topics in memory. Release 1.1.0 loads at most 24 MiB. */
-    static final int MAX_BYTES = 2 * Topics.ALL.size() * TimelineLog.MAX_BYTES;
+    static final int MAX_BYTES = 2 * TimelineLog.MAX_TOTAL_BYTES;
 
     private static final int CHECKSUM_CHARS = 8;
 

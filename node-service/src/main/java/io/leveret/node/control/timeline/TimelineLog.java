@@ -26,6 +26,13 @@ final class TimelineLog {
     /** Maximum size of a topic's entries, measured as JSON. */
     static final int MAX_BYTES = 2 << 20;
 
+    /** The limit for each topic of clients' removals, which keeps the file small enough for earlier releases. */
+    private static final int MAX_REMOVAL_BYTES = 768 << 10;
+
+    /** Maximum size of all topics. */
+    static final int MAX_TOTAL_BYTES =
+            Topics.ALL.stream().mapToInt(TimelineLog::maxBytes).sum();
+
     private static final int PAGE_BYTES = 256 << 10;
 
     private static final Comparator<TimelineEntry> ORDER = Comparator.comparingLong(TimelineEntry::order)
@@ -130,9 +137,13 @@ final class TimelineLog {
         byId.put(entry.id(), stored);
         bySequence.put(stored.sequence(), stored);
         topic.add(stored);
-        while (topic.entries.size() > MAX_ENTRIES || topic.bytes > MAX_BYTES) {
+        while (topic.entries.size() > MAX_ENTRIES || topic.bytes > maxBytes(entry.topic())) {
             remove(topic.nextToDrop());
         }
+    }
+
+    private static int maxBytes(String topic) {
+        return Topics.isOfClients(topic) ? MAX_REMOVAL_BYTES : MAX_BYTES;
     }
 
     private Group topic(TimelineEntry entry) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineText;
-import io.leveret.model.timeline.Topics;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +63,7 @@ class TimelineFileTest {
     @Test
     void theFileIsBounded() throws IOException {
         TimelineFile file = new TimelineFile(path(), log);
-        for (int i = 0; i < 220; i++) {
+        for (int i = 0; i < 250; i++) {
             log.add(Entries.of("e" + i, i, TimelineEntry.SETTINGS, "x".repeat(100_000)));
             file.save();
             assertThat(Files.size(path())).isLessThan(TimelineFile.MAX_BYTES + 101_000L);
@@ -75,7 +74,7 @@ class TimelineFileTest {
 
     @Test
     void fullTopicsLeaveRoomToAppendAndRelease110CanLoadTheFile() {
-        assertThat(TimelineFile.MAX_BYTES).isBetween(2 * Topics.ALL.size() * TimelineLog.MAX_BYTES, 23 << 20);
+        assertThat(TimelineFile.MAX_BYTES).isBetween(2 * TimelineLog.MAX_TOTAL_BYTES, 23 << 20);
     }
 
     private Path path() {
