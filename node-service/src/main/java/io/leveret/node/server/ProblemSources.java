@@ -13,10 +13,10 @@ import io.leveret.node.control.problems.CertificateProblems;
 import io.leveret.node.control.problems.DiscardProblems;
 import io.leveret.node.control.problems.PassiveProblems;
 import io.leveret.node.control.problems.ProblemCollector;
+import io.leveret.node.control.problems.RemovalProblems;
 import io.leveret.node.control.problems.ReplicaProblems;
 import io.leveret.node.control.problems.SetAsideProblems;
 import io.leveret.node.control.problems.SocketProblems;
-import io.leveret.node.control.problems.RemovalSource;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.tls.CertificateInUse;
 import java.util.List;
@@ -81,7 +81,7 @@ final class ProblemSources {
     }
 
     private static void addRemovalSources(BrokerComponents broker, ProblemCollector problems) {
-        problems.addClusterWide(new RemovalSource(
+        problems.addClusterWide(new RemovalProblems(
                 broker.timeline::entries, broker.deps.store()::image, broker.deps.clock()::currentTimeMillis));
     }
 }

@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * Reports the queues and exchanges that were purged or deleted with messages in the last hour, by the timeline. The end
  * of a session is routine, and an expiry is reported as a discard. Thread-safe.
  */
-public final class RemovalSource implements ProblemSource {
+public final class RemovalProblems implements ProblemSource {
     static final long PERIOD_MILLIS = TimeUnit.HOURS.toMillis(1);
 
     private final Supplier<List<TimelineEntry>> newestFirst;
@@ -31,7 +31,7 @@ public final class RemovalSource implements ProblemSource {
 
     private record Subject(String kind, String vhost, String name) {}
 
-    public RemovalSource(
+    public RemovalProblems(
             Supplier<List<TimelineEntry>> newestFirst,
             Supplier<DefinitionsImage> definitions,
             LongSupplier currentTimeMillis) {
