@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
-/** Checks that the shipped rules are current. {@code AlertRulesIT} evaluates them. */
+/** Checks that the shipped rules and dashboard are current. {@code AlertRulesIT} evaluates the rules. */
 class AlertRulesTest {
     private static final Path RULES = Path.of("..", "deploy/prometheus/alerts.yml");
     private static final String MARKER = "stand in on a node that has no list.\n";
@@ -38,6 +39,15 @@ class AlertRulesTest {
     @Test
     void noKindSharesItsAlertWithAHandWrittenRule() throws IOException {
         assertThat(names(handWritten())).doesNotContainAnyElementsOf(names(AlertRules.generate()));
+    }
+
+    @Test
+    void theDashboardStartsWithTheProblemsAndShowsHowLongMessagesWait() {
+        List<String> queries = JsonMapper.shared()
+                .readTree(Path.of("..", "deploy/grafana/leveret.json"))
+                .findValuesAsString("expr");
+        assertThat(queries.get(0)).contains("leveret_problems{");
+        assertThat(queries).anyMatch(query -> query.contains("leveret_queue_oldest_message_age_seconds"));
     }
 
     private static String handWritten() throws IOException {
