@@ -12,6 +12,7 @@ import io.leveret.model.api.BridgeOperations;
 import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.ConnectionOperations;
 import io.leveret.model.api.DefinitionOperations;
+import io.leveret.model.api.DiscardOperations;
 import io.leveret.model.api.ExchangeOperations;
 import io.leveret.model.api.HealthOperations;
 import io.leveret.model.api.MessageOperations;
@@ -243,6 +244,7 @@ class OpenApiResponsesIT {
             call(SilenceOperations.clear("shop", "orders", kind));
             call(SilenceOperations.set("shop", "orders", kind));
         }
+        acknowledgeDiscards();
         call(MessageOperations.MOVE.at("shop", "failed"));
         call(QueueOperations.MOVE_LEADER.at("shop", "failed"));
         call(ClusterOperations.ENABLE_FEATURE.at("delayed_retry"));
@@ -254,6 +256,18 @@ class OpenApiResponsesIT {
         call(at(DefinitionOperations.APPLY_VHOST).withBody("{}"));
         send(HealthOperations.PORT.at("1"));
         send(HealthOperations.PROTOCOL.at("amqp,stomp"));
+    }
+
+    private void acknowledgeDiscards() throws Exception {
+        try (Connection connection = cluster.connect(1)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("capped", true, false, false, Map.of("x-max-length", 0));
+            channel.basicPublish("", "capped", null, new byte[1]);
+            channel.basicPublish("amq.direct", "unbound", null, new byte[1]);
+        }
+        awaitValue(QueueOperations.DIAGNOSES_IN_VHOST.at("/"), "/discards/items/1/messages", "1");
+        call(DiscardOperations.ACKNOWLEDGE_QUEUE.at("/", "capped").withBody("{'reason':'maxlen'}"));
+        call(DiscardOperations.ACKNOWLEDGE_EXCHANGE.at("/", "amq.direct").withBody("{}"));
     }
 
     private void loseNode() throws Exception {

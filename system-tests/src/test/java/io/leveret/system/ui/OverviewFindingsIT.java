@@ -65,6 +65,9 @@ class OverviewFindingsIT {
         silence();
         publishUnroutableOnEachNode();
         assertUnroutable(6, List.of());
+        await().until(() -> cluster.get("/api/diagnoses").at("/discards/items").values().stream()
+                .anyMatch(item -> item.path("name").asString().equals("amq.direct")
+                        && item.path("messages").asInt() == 6));
         failOver();
         assertUnroutable(3, List.of(cluster.nodeName(3)));
     }
@@ -90,8 +93,9 @@ class OverviewFindingsIT {
         assertThat(outcomes.path("unknown_nodes").values())
                 .map(JsonNode::asString)
                 .isEqualTo(unknownNodes);
+        // A dead node's samples of dropped messages remain, but not those of returned ones.
         assertThat(cluster.get("/api/exchanges/%2F/amq.direct/discards").path("discards"))
-                .hasSize(2 * count);
+                .hasSize(6 + count);
     }
 
     private void fill(String queue, int count, Map<String, Object> arguments) throws Exception {

@@ -96,6 +96,11 @@ public record OutcomePanel(
     /** The recent discards. {@code note} says why some or all are missing, or is empty. */
     public record Samples(List<Sample> rows, String note) {
         static final Samples NONE = new Samples(List.of(), "");
+
+        /** Omits the note about missing samples, unless the counters show that there should be some. */
+        Samples expectedIf(boolean hasCounts) {
+            return hasCounts || !rows.isEmpty() ? this : NONE;
+        }
     }
 
     private static final Pill DISCARDED = Pill.of("warn", "discarded");
@@ -108,8 +113,11 @@ public record OutcomePanel(
         }
         List<Row> rows = new ArrayList<>(toRows(vhost, counts.discarded(), DISCARDED, counts.causes()));
         rows.addAll(toRows(vhost, counts.declined(), DECLINED, counts.causes()));
-        Samples samples =
-                rows.isEmpty() ? Samples.NONE : fetchSamples(queries, vhost, QueueOperations.DISCARDS.at(vhost, name));
+        // Samples outlive the counters, which a new leader starts again.
+        Samples samples = rows.isEmpty() && counts.isSinceCreation()
+                ? Samples.NONE
+                : fetchSamples(queries, vhost, QueueOperations.DISCARDS.at(vhost, name))
+                        .expectedIf(!rows.isEmpty());
         rows.addAll(toRows(vhost, counts.removed(), null, Map.of()));
         String period = since(counts.sinceMillis()) + ", "
                 + QueueOutcomes.describeStart(counts.isSinceCreation(), counts.isCopy()) + ".";
@@ -131,8 +139,8 @@ public record OutcomePanel(
             return UNKNOWN;
         }
         long total = counts.unroutable() + counts.returned();
-        Samples samples =
-                total == 0 ? Samples.NONE : fetchSamples(queries, vhost, ExchangeOperations.DISCARDS.at(vhost, name));
+        Samples samples = fetchSamples(queries, vhost, ExchangeOperations.DISCARDS.at(vhost, name))
+                .expectedIf(total > 0);
         Map<String, DiscardCause> causes = new HashMap<>();
         samples.rows()
                 .forEach(sample -> causes.computeIfAbsent(

@@ -1,5 +1,6 @@
 package io.leveret.node.control.problems;
 
+import io.leveret.model.VhostName;
 import io.leveret.model.problem.NextStep;
 import io.leveret.model.problem.ObjectType;
 import io.leveret.model.problem.ProblemKind;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Reports the cluster's recent discards and refused publishes. A queue or exchange has one finding, whose kind is that
@@ -41,16 +43,26 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
         long now = clock.currentTimeMillis();
         Expectations expectations = new Expectations(definitions.get(), now);
         Map<List<Object>, List<Rated>> byObject = new HashMap<>();
-        for (DiscardTotal total : history.recent().totals()) {
+        DiscardHistory.Snapshot recent = history.recent();
+        for (DiscardTotal total : recent.totals()) {
             DiscardKey key = total.key();
             if (isReported(total, expectations)) {
                 byObject.computeIfAbsent(List.of(key.vhost(), key.type(), key.name()), object -> new ArrayList<>())
                         .add(rate(total, now));
             }
         }
-        return byObject.values().stream()
-                .map(reasons -> toFinding(reasons.stream().sorted(WORST_FIRST).toList(), now))
+        Stream<Finding> findings = byObject.values().stream()
+                .map(reasons -> toFinding(reasons.stream().sorted(WORST_FIRST).toList(), now));
+        return Stream.concat(findings, recent.incompleteVhosts().stream().map(DiscardProblems::omission))
                 .toList();
+    }
+
+    private static Finding omission(VhostName vhost) {
+        String evidence = "More queues and exchanges have discarded messages than can be listed. The smallest losses"
+                + " of this vhost are omitted.";
+        return Finding.of(ProblemKind.RECENT_DISCARDS, ObjectType.VHOST, vhost.value(), vhost.value(), evidence)
+                .weight(Integer.MAX_VALUE)
+                .nextStep(NextStep.of("Each queue's own page and metrics still count them."));
     }
 
     private static boolean isReported(DiscardTotal total, Expectations expectations) {

@@ -65,6 +65,16 @@ class DiscardProblemsTest {
     }
 
     @Test
+    void saysThatLossesWereOmitted() {
+        DiscardHistory history = () -> new DiscardHistory.Snapshot(List.of(), Set.of(new VhostName("shop")));
+
+        assertThat(new DiscardProblems(history, () -> DefinitionsImage.EMPTY, clock).find())
+                .map(Finding::toObject)
+                .singleElement()
+                .matches(object -> "shop".equals(object.vhost()) && object.evidence().contains("omitted"));
+    }
+
+    @Test
     void aRingBufferThatDiscardsAMillionPerHourIsNoLargeLoss() {
         long burst = 1_000_000 * DiscardTotal.BURST_MILLIS / HOUR;
 
