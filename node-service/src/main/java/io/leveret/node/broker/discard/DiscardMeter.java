@@ -75,7 +75,10 @@ public final class DiscardMeter {
             firstAt = now;
             serial = 0;
             COUNT.lazySet(this, 0);
-            restartBurst(0);
+            acknowledged = 0;
+            countBeforeBurst = 0;
+            countBeforeWindow = 0;
+            burst = 0;
         }
         long newWindow = Math.floorDiv(now, WINDOW_MILLIS);
         if (newWindow != window) {
@@ -101,11 +104,11 @@ public final class DiscardMeter {
         }
     }
 
-    private void restartBurst(long acknowledgedCount) {
+    private void excludeFromBurst(long acknowledgedCount) {
         acknowledged = acknowledgedCount;
-        countBeforeBurst = acknowledgedCount == 0 ? 0 : Math.max(countBeforeBurst, acknowledgedCount);
-        countBeforeWindow = acknowledgedCount == 0 ? 0 : Math.max(countBeforeWindow, acknowledgedCount);
-        burst = 0;
+        countBeforeBurst = Math.max(countBeforeBurst, acknowledgedCount);
+        countBeforeWindow = Math.max(countBeforeWindow, acknowledgedCount);
+        burst = Math.min(burst, count - acknowledgedCount);
     }
 
     private boolean isIdle(long now, long periodMillis) {
@@ -163,7 +166,7 @@ public final class DiscardMeter {
         }
         lastReadRevision = current + storedSamples;
         if (acknowledgedCount > acknowledged) {
-            restartBurst(acknowledgedCount);
+            excludeFromBurst(acknowledgedCount);
         }
         updateBurst();
         return new DiscardRecord.Reading(

@@ -46,6 +46,7 @@ final class DiscardFile {
     }
 
     void load() {
+        savedPurgeCount = log.purgeCount();
         try (InputStream stream = Files.newInputStream(path)) {
             RecordReader in = RecordReader.ofChecksummed(stream.readNBytes(MAX_BYTES));
             in.expectVersion("version of the discard log", VERSION);
