@@ -1,6 +1,7 @@
 package io.leveret.system.problems;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
@@ -33,6 +34,9 @@ class PassiveProblemsIT {
             network.throttle(SLOW_BYTES_PER_SECOND);
             String uri = "amqp://link:s3cret@127.0.0.1:" + network.ports().get(0);
             passive.ctlOrFail(1, "passive", "follow", "--force", uri);
+            // The replicated users replace guest, which ends its session.
+            await().until(() -> passive.api("GET", "/api/users/link", "").status() == 200);
+            probe.logIn();
 
             probe.follow(vhost(probe, ProblemKind.PASSIVE_INCOMPLETE).nextStep());
             network.throttle(0);

@@ -42,7 +42,7 @@ public record BridgeProblems(NodeName node, BridgeManager bridges, Supplier<@Nul
         String advice = ProblemKind.BRIDGE_DOWN.nextStep();
         NextStep step = label.kind() == BridgePlan.Kind.SHOVEL && !plan.isNodeLocal()
                 ? NextStep.runOn(
-                        advice + (plan.reconnectSeconds() == 0 ? " Then restart it." : " A restart retries immediately."),
+                        advice + (plan.reconnectSeconds() == 0 ? " Without a reconnect delay, the shovel then needs a restart." : " A restart retries immediately."),
                         label.vhost().value(),
                         label.name(),
                         "restart_shovel")

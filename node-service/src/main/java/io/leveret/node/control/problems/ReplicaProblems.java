@@ -31,7 +31,7 @@ public record ReplicaProblems(
         Supplier<CompletionStage<Map<QueueName, ReplicationStatus>>> stalledLeaders,
         NodeClock clock)
         implements ProblemSource {
-    /** Longer than it takes to evict a lagging mirror, or to suspend a node whose disk hangs. */
+    /** Longer than it normally takes to remove a silent mirror from the in-sync set. */
     public static final Duration MAX_COMMIT_STALL = Duration.ofSeconds(15);
 
     @Override
@@ -82,6 +82,6 @@ public record ReplicaProblems(
         return Finding.ofQueue(ProblemKind.COMMITS_STALLED, queue, evidence)
                 .since(clock.currentTimeMillis() - millis)
                 .weight(status.uncommittedEvents())
-                .causedBy(ProblemKind.DISK_HANGING);
+                .causedBy(mirrors.isEmpty() ? null : ProblemKind.NODE_DOWN);
     }
 }
