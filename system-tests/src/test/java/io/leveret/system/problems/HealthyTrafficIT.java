@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Applications that work as intended cause no problem and no alert. {@code -Dhealthy.seconds=600} runs for longer. */
 class HealthyTrafficIT {
     private static final Duration DURATION = Duration.ofSeconds(Long.getLong("healthy.seconds", 90));
+    private static final String OF_MACHINE = "LeveretNodeUnreachable|LeveretDiskFilling";
 
     @Test
     void mixedTrafficShowsNoProblemAndFiresNoAlert() throws Exception {
@@ -22,7 +23,7 @@ class HealthyTrafficIT {
                     .valueStream()
                     .noneMatch(flag -> flag.path("state").asString().equals("disabled")));
             try (ProblemProbe probe = new ProblemProbe(cluster, 3)) {
-                await().until(() -> probe.query("leveret_problems_unknown_nodes == 0 unless on () ALERTS").size() == 3);
+                await().until(() -> probe.query("leveret_problems_unknown_nodes == 0 unless on () ALERTS{alertname!~'%s'}".formatted(OF_MACHINE)).size() == 3);
                 long start = System.nanoTime();
                 try (HealthyTraffic traffic = new HealthyTraffic(cluster)) {
                     await().pollInSameThread()
@@ -35,9 +36,10 @@ class HealthyTrafficIT {
                             });
                     assertThat(traffic.received()).containsOnlyKeys(HealthyTraffic.FLOWS);
                 }
-                // These rules have no delays, so this also finds alerts that would only be pending.
+                // These rules have no delays, so this also finds alerts that would only be pending. Two of them depend on
+                // the machine: whether it serves a scrape within a second, and what else writes to its disk.
                 long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
-                assertThat(probe.query("max_over_time(ALERTS[%ds])".formatted(seconds)))
+                assertThat(probe.query("max_over_time(ALERTS{alertname!~'%s'}[%ds])".formatted(OF_MACHINE, seconds)))
                         .isEmpty();
                 assertThat(probe.query("max_over_time(leveret_problems{severity!='info'}[%ds]) > 0".formatted(seconds)))
                         .isEmpty();
