@@ -294,7 +294,7 @@ groups:
 
       - alert: LeveretQueuesAtRisk
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_at_risk",severity!="info",cause!="no_majority"}) > 0
+          max by (namespace, job, cause) (leveret_problems{kind="queue_at_risk",cause!="no_majority"}) > 0
         for: 5m
         labels: {severity: warning, problem: queue_at_risk}
         annotations:

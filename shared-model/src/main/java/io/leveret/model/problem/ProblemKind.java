@@ -112,7 +112,6 @@ public enum ProblemKind {
             .title("Queue {name} is at risk", "{count} queues are at risk")
             .nextStep("Stop no node until each queue has a mirror in sync that can take over.")
             .manual("operating/mirroring.md#safety-verdicts")
-            .orLower()
             .alert("LeveretQueuesAtRisk", ofMinutes(5))),
     MIRRORS_NOT_SYNCHRONISED(define(WARNING, QUEUE)
             .title("Queue {name} has a mirror that is not synchronised", "{count} queues have mirrors that are not synchronised")
@@ -260,6 +259,12 @@ public enum ProblemKind {
             .title("Queue {name} has no mirror", "{count} queues have no mirror")
             .nextStep("Mirror them with a policy that has ha-mode. If a queue has a policy, add it there.")
             .manual("operating/mirroring.md")),
+    QUEUE_WITHOUT_SPARE(define(INFO, QUEUE)
+            .title(
+                    "Queue {name} would stop after the loss of a node or zone",
+                    "{count} queues would stop after the loss of a node or zone")
+            .nextStep("Add mirrors or zones, or lower ha-min-in-sync.")
+            .manual("operating/mirroring.md#availability-or-safety")),
     NO_SPARE_NODE(define(INFO, CLUSTER)
             .title("The loss of one node would pause the cluster")
             .nextStep("Add a third node or a witness.")

@@ -35,9 +35,11 @@ class ClusterProblemsIT {
                 ProblemProbe probe = new ProblemProbe(cluster, 2)) {
             String orders = "it's $(orders)";
             declare(cluster, 1, 5, List.of(orders));
+            cluster.ctlOrFail(1, "set_silence", orders, "no_consumer");
             probe.awaitProblem(ProblemKind.NO_SPARE_NODE, "");
             probe.awaitProblem(ProblemKind.QUEUE_NOT_MIRRORED, orders);
             assertThat(probe.list().isHealthy()).isTrue();
+            assertThat(probe.list().silences()).isEqualTo(1);
 
             cluster.policy("manual", "orders", MANUAL);
             Problem atRisk = awaitRemedy(probe, ProblemKind.QUEUE_AT_RISK, orders);
@@ -90,7 +92,11 @@ class ClusterProblemsIT {
             cluster.policy("strict", "^strict", "{\"ha-mode\":\"all\",\"ha-min-in-sync\":3}");
             declare(cluster, 1, 0, names("ha", 40));
             declare(cluster, 1, 0, List.of("strict"));
+            probe.awaitProblem(ProblemKind.QUEUE_WITHOUT_SPARE, "strict");
             declare(cluster, 3, 5, List.of("single", "backlog"));
+            for (String queue : List.of("single", "backlog")) {
+                cluster.ctlOrFail(1, "set_silence", queue, "no_consumer");
+            }
             cluster.policy("manual", "^backlog", MANUAL);
             awaitRemedy(probe, ProblemKind.QUEUE_AT_RISK, "backlog");
             long killedAt = System.currentTimeMillis();
@@ -123,6 +129,8 @@ class ClusterProblemsIT {
             }
             probe.awaitGone(ProblemKind.QUEUE_BLOCKED);
             probe.awaitGone(ProblemKind.QUEUE_INCOMPLETE);
+            cluster.policy("strict", "^strict", MIRRORED);
+            probe.awaitGone(ProblemKind.QUEUE_WITHOUT_SPARE);
         }
     }
 
@@ -144,7 +152,7 @@ class ClusterProblemsIT {
         try (Cluster cluster = Cluster.startWithWitness("problems-frozen", Map.of())) {
             ControlApi api = new ControlApi(cluster);
             cluster.policy("ha", "^ha", MIRRORED);
-            declare(cluster, 1, 1, List.of("ha"));
+            declare(cluster, 1, 0, List.of("ha"));
             await().until(() -> listOf(api, 3).isHealthy());
 
             cluster.signal(2, "STOP");
@@ -169,7 +177,7 @@ class ClusterProblemsIT {
             cluster.useProgramsOf(Cluster.HOME);
             cluster.restart(1);
             ControlApi api = new ControlApi(cluster);
-            declare(cluster, 3, 1, List.of("single"));
+            declare(cluster, 3, 0, List.of("single"));
             await().untilAsserted(() -> {
                 ProblemList list = listOf(api, 1);
                 assertThat(outline(list)).containsExactly("queue_not_mirrored 1 []");

@@ -31,7 +31,7 @@ final class ProblemRanker {
         Map<String, FindingGroup> roots = new HashMap<>();
         Map<String, Map<String, FindingGroup>> symptomsByRoot = new HashMap<>();
         for (FindingGroup group : groups) {
-            String root = rootCause(group, groups, new HashSet<>(Set.of(group.kind())));
+            String root = rootCause(group, groups);
             (root == null ? roots : symptomsByRoot.computeIfAbsent(root, kind -> new HashMap<>()))
                     .merge(group.kind(), group, FindingGroup::plus);
         }
@@ -55,23 +55,24 @@ final class ProblemRanker {
         return problems;
     }
 
-    /** Follows the chain of causes to a kind that is listed at the top. Returns null if there is none. */
-    private static @Nullable String rootCause(FindingGroup group, Collection<FindingGroup> groups, Set<String> visited) {
-        String cause = group.cause();
-        if (cause == null || !visited.add(cause)) {
-            return null;
+    /** Follows the chain of causes to a kind that is listed at the top. Returns null if there is none, or for a cycle. */
+    private static @Nullable String rootCause(FindingGroup group, Collection<FindingGroup> groups) {
+        Set<String> visited = new HashSet<>(Set.of(group.kind()));
+        String root = null;
+        for (FindingGroup cause = causeOf(group, groups); cause != null; cause = causeOf(cause, groups)) {
+            root = cause.kind();
+            if (!visited.add(root)) {
+                return null;
+            }
         }
+        return root;
+    }
+
+    /** Returns a group of the kind that causes this one, preferably one that has no cause itself. */
+    private static @Nullable FindingGroup causeOf(FindingGroup group, Collection<FindingGroup> groups) {
         return groups.stream()
-                .filter(other -> other.kind().equals(cause))
-                .sorted(Comparator.comparing(FindingGroup::cause, Comparator.nullsFirst(Comparator.naturalOrder())))
-                .findFirst()
-                .map(other -> {
-                    if (other.cause() != null && visited.contains(other.cause())) {
-                        return null;
-                    }
-                    String root = rootCause(other, groups, visited);
-                    return root == null ? cause : root;
-                })
+                .filter(other -> other.kind().equals(group.cause()))
+                .min(Comparator.comparing(FindingGroup::cause, Comparator.nullsFirst(Comparator.naturalOrder())))
                 .orElse(null);
     }
 

@@ -6,7 +6,6 @@ import io.leveret.model.control.LeaderSkew;
 import io.leveret.model.problem.NextStep;
 import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.problem.ProblemQuery;
-import io.leveret.model.problem.ProblemSeverity;
 import io.leveret.model.problem.SafetyAdvice;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -35,10 +34,6 @@ import org.jspecify.annotations.Nullable;
  * Deterministic. Not thread-safe.
  */
 final class QueueProblems {
-    /** Reasons that follow from the chosen layout of a cluster, and are only a note while all its nodes serve. */
-    private static final Set<SafetyReason> LAYOUT_REASONS =
-            EnumSet.of(SafetyReason.NO_SPARE_COPY, SafetyReason.MAJORITY_IN_ZONE, SafetyReason.QUORUM_IN_ZONE);
-
     /** Reasons that only the absence of one of the queue's own nodes can cause. */
     private static final Set<SafetyReason> REPLICA_REASONS = EnumSet.of(
             SafetyReason.NO_LEADER, SafetyReason.MIRRORS_AWAY, SafetyReason.NOT_SYNCHRONISED, SafetyReason.SYNCING);
@@ -97,19 +92,16 @@ final class QueueProblems {
         if (kind == null) {
             return null;
         }
-        Finding finding = Finding.ofQueue(kind, name, assessment.evidence + describe(assessment.reason, report))
+        return Finding.ofQueue(kind, name, assessment.evidence + describe(assessment.reason, report))
                 .reason(assessment.reason.word())
                 .since(assessment.since)
                 .weight(report == null ? 0 : Math.max(report.behind(), report.missing()))
                 .causedBy(assessment.cause)
                 .nextStep(
                         assessment.reason == SafetyReason.NOT_SYNCHRONISED
-                                ? NextStep.runIn(
-                                        assessment.nextStep.text(), name.vhost().value(), "sync_queue", name.value())
+                                ? NextStep.runOn(
+                                        assessment.nextStep.text(), name.vhost().value(), name.value(), "sync_queue")
                                 : assessment.nextStep);
-        return assessment.cause == null && LAYOUT_REASONS.contains(assessment.reason)
-                ? finding.severity(ProblemSeverity.INFO)
-                : finding;
     }
 
     private Assessment assess(QueueCondition queue, LeaderState leader, boolean isLagging) {
@@ -118,12 +110,12 @@ final class QueueProblems {
         ProblemKind cause = causeOf(reason, absence);
         ProblemKind kind = kindOf(queue, reason, cause != null, isLagging);
         String evidence = "It has " + SafetyAdvice.finding(reason) + ".";
-        boolean isMinor = kind == null || (cause == null && LAYOUT_REASONS.contains(reason));
+        boolean isMinor = kind == null || kind == ProblemKind.QUEUE_WITHOUT_SPARE;
         if (isMinor && queue.hasUnsynchronisedMirror() && !queue.endsWithClients()) {
             boolean needsSync = QueueSafetyClassifier.needsSync(queue, leader);
             kind = needsSync ? ProblemKind.MIRRORS_NOT_SYNCHRONISED : ProblemKind.MIRRORS_SYNCING;
             reason = needsSync ? SafetyReason.NOT_SYNCHRONISED : SafetyReason.SYNCING;
-            evidence = "One mirror is in sync, but another is not.";
+            evidence = "Not all of its mirrors are in sync.";
         }
         if (cause == null && reason == SafetyReason.SYNCING && isLagging) {
             cause = states.alarm(); // an alarm holds synchronisation up
@@ -199,6 +191,8 @@ final class QueueProblems {
             case MESSAGES_AWAY -> ProblemKind.QUEUE_INCOMPLETE;
             case SYNCING -> hasCause || isLagging ? ProblemKind.QUEUE_AT_RISK : ProblemKind.MIRRORS_SYNCING;
             case NO_SPARE_NODE -> hasCause ? ProblemKind.QUEUE_AT_RISK : null;
+            case NO_SPARE_COPY, MAJORITY_IN_ZONE, QUORUM_IN_ZONE ->
+                hasCause ? ProblemKind.QUEUE_AT_RISK : ProblemKind.QUEUE_WITHOUT_SPARE;
             case NO_MIRROR ->
                 queue.isUnprotected() && !isSettling ? ProblemKind.QUEUE_AT_RISK : ProblemKind.QUEUE_NOT_MIRRORED;
             case NO_POLICY -> ProblemKind.QUEUE_NOT_MIRRORED;
