@@ -1,6 +1,7 @@
 package io.leveret.admin.overview;
 
 import io.leveret.admin.cluster.BrokerQueries;
+import io.leveret.admin.cluster.BrokerUnavailableException;
 import io.leveret.admin.security.SignedInUser;
 import io.leveret.admin.web.api.Api;
 import io.leveret.admin.web.api.ApiException;
@@ -39,7 +40,8 @@ class ProblemApi {
     }
 
     private ProblemList list(Map<String, String> parameters, @Nullable Set<String> vhosts, SignedInUser user) {
-        return queries.get(ProblemOperations.QUERY.at().withBody(parse(parameters).visibleTo(vhosts, user.tags())));
+        return queries.find(ProblemOperations.QUERY.at().withBody(parse(parameters).visibleTo(vhosts, user.tags())))
+                .orElseThrow(() -> new BrokerUnavailableException("the node that responded runs a release before 1.4.0"));
     }
 
     private static ProblemQuery parse(Map<String, String> parameters) {

@@ -135,6 +135,7 @@ final class BrokerComponents {
     final DiscardLog discards;
     final DiscardReplicator discardReplicator;
 
+    final PeerControlClient peerClient;
     final ProblemCollector problems;
     final ListenerControl listeners;
     final LocalDefinitions definitions;
@@ -154,6 +155,8 @@ final class BrokerComponents {
         PeerTransport transport = deps.transport();
         EventLoops loops = deps.loops();
         NodeClock clock = deps.clock();
+        peerClient = new PeerControlClient(
+                new ControlSignature(config.secret()), clock, deps.randomness(), config.isTlsRequired());
         LocalReplicas replicas = deps.replicas();
         queues = newQueueDirectory();
         ClusterReplies replies = ClusterReplies.register(queues, transport, loops.next(), deps.randomness());
@@ -208,7 +211,7 @@ final class BrokerComponents {
         listeners = new ControlAdapters.NodeListeners(config, clients.listeners());
         controlExecutor = loops.next();
         definitions = connectDefinitions();
-        problems = new ProblemCollector(clusterView(newPeerClient()), leaders, timeline, clock);
+        problems = new ProblemCollector(clusterView(peerClient), leaders, timeline, clock);
     }
 
     private void shareHeap() {
@@ -300,13 +303,12 @@ final class BrokerComponents {
     /** Creates the cluster event history. It is stored with the metadata, so that leaving the cluster deletes both. */
     private Timeline newTimeline(FaultHandler faultHandler) {
         Path file = MetadataDirectory.resolve(deps.data()).resolve("timeline");
-        PeerControlClient peers = newPeerClient();
         return new Timeline(
                 new Timeline.Dependencies(
                         file,
                         deps.clusterId(),
                         deps.store(),
-                        peers,
+                        peerClient,
                         deps.clock(),
                         deps.randomness(),
                         deps.replicas().context().totals::evictionCause),
@@ -315,14 +317,6 @@ final class BrokerComponents {
 
     ConnectionUsage connectionUsage() {
         return new ConnectionUsage(clients.connections()::size, clients.limits().maxConnections());
-    }
-
-    PeerControlClient newPeerClient() {
-        return new PeerControlClient(
-                new ControlSignature(deps.config().secret()),
-                deps.clock(),
-                deps.randomness(),
-                deps.config().isTlsRequired());
     }
 
     private PublishServices newPublishServices(ClusterReplies replies) {
@@ -338,7 +332,7 @@ final class BrokerComponents {
 
     private DiscardReplicator newDiscardReplicator() {
         Path file = MetadataDirectory.resolve(deps.data()).resolve("discards");
-        return new DiscardReplicator(discards, file, deps.clusterId(), deps.store(), newPeerClient(), deps.clock());
+        return new DiscardReplicator(discards, file, deps.clusterId(), deps.store(), peerClient, deps.clock());
     }
 
     private UnroutableLog newUnroutableLog() {

@@ -76,7 +76,7 @@ final class ProblemSources {
 
     private static void addFlowSources(BrokerComponents broker, ProblemCollector problems) {
         NodeClock clock = broker.deps.clock();
-        problems.addLocal(new BacklogProblems(broker.clusterView(broker.newPeerClient()), clock));
+        problems.addLocal(new BacklogProblems(broker.clusterView(broker.peerClient), clock));
         problems.addClusterWide(new DiscardProblems(broker.discards, broker.deps.store()::image, clock));
     }
 

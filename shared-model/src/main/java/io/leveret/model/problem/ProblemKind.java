@@ -27,101 +27,101 @@ public enum ProblemKind {
     NO_MAJORITY(define(CRITICAL, CLUSTER)
             .title("The cluster has no majority and is paused")
             .nextStep("Start the nodes that are down, or repair the network between them.")
-            .manual("operating/recovery.md#force_boot-run-without-a-majority")
+            .manual("docs/operating/recovery.md#force_boot-run-without-a-majority")
             .alert("LeveretNoMajority", ofSeconds(30))),
     NODE_DOWN(define(WARNING, NODE)
             .title("{name} is down", "{count} nodes are down")
             .nextStep("Start the nodes, and stop no other until then.")
-            .manual("operating/recovery.md")
+            .manual("docs/operating/recovery.md")
             .alert("LeveretNodeDown", ofMinutes(5))),
     DISK_HANGING(define(CRITICAL, NODE)
             .title("The disk of {name} is not responding", "The disks of {count} nodes are not responding")
             .nextStep("Check the storage and the kernel's log. The node resumes when the disk responds.")
-            .manual("operating/alarms.md#hanging-disk")
+            .manual("docs/operating/alarms.md#hanging-disk")
             .alert("LeveretDiskHanging", ZERO)),
     NODE_PAUSED(define(CRITICAL, NODE)
             .title("{name} has no majority and is paused", "{count} nodes have no majority and are paused")
             .nextStep("Repair the network to the other nodes. The node then resumes by itself.")
-            .manual("operating/partitions.md")
+            .manual("docs/operating/partitions.md")
             .alert("LeveretNodePaused", ofSeconds(30))),
     LINK_BROKEN(define(CRITICAL, LINK)
             .title("{name} cannot reach each other", "{count} pairs of nodes cannot reach each other")
             .nextStep("Repair the network between the nodes.")
-            .manual("operating/partitions.md#partial-partitions")
+            .manual("docs/operating/partitions.md#partial-partitions")
             .alert("LeveretLinkBroken", ofMinutes(1))),
     MEMORY_ALARM(define(CRITICAL, NODE)
             .title("Memory alarm on {name}: publishers are blocked", "Memory alarm on {count} nodes: publishers are blocked")
             .nextStep("Consume or purge long queues, close leaked connections, or give the node more memory.")
-            .manual("operating/alarms.md#memory-and-disk-alarms")
+            .manual("docs/operating/alarms.md#memory-and-disk-alarms")
             .alert("LeveretMemoryAlarm", ofMinutes(1))),
     DISK_ALARM(define(CRITICAL, NODE)
             .title("Disk alarm on {name}: publishers are blocked", "Disk alarm on {count} nodes: publishers are blocked")
             .nextStep("Enlarge the volume, or consume or purge long queues. Delete no file in the data directory.")
-            .manual("operating/alarms.md#memory-and-disk-alarms")
+            .manual("docs/operating/alarms.md#memory-and-disk-alarms")
             .alert("LeveretDiskAlarm", ZERO)),
     AUTH_BACKEND_DOWN(define(CRITICAL, NODE)
             .title("{name} cannot use an authentication backend", "{count} nodes cannot use an authentication backend")
             .nextStep("Start the backend's server, or repair the network to it.")
-            .manual("operating/authentication.md#when-a-backend-is-down")
+            .manual("docs/operating/authentication.md#when-a-backend-is-down")
             .alert("LeveretAuthBackendDown", ofMinutes(2))),
     CERTIFICATE_EXPIRING(define(CRITICAL, NODE)
             .title("A certificate of {name} needs renewal", "Certificates of {count} nodes need renewal")
             .nextStep("Replace the certificate and its key. The node reloads the files, or logs why it cannot.")
-            .manual("operating/security.md#tls")
+            .manual("docs/operating/security.md#tls")
             .orLower()
             .alert("LeveretCertificateExpiring", ZERO)),
     SOCKETS_RUNNING_OUT(define(WARNING, NODE)
             .title("{name} is running out of connections", "{count} nodes are running out of connections")
             .nextStep("Find and close leaked connections, or raise the limit of open files or connection_max.")
-            .manual("operating/alarms.md#file-descriptors")
+            .manual("docs/operating/alarms.md#file-descriptors")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretSocketsRunningOut", ofMinutes(5))),
     CLOCK_SKEW(define(WARNING, CLUSTER)
             .title("The clocks of the nodes differ")
             .nextStep("Synchronise the clocks, for example with NTP.")
-            .manual("operating/monitoring.md#clock-skew")
+            .manual("docs/operating/monitoring.md#clock-skew")
             .alert("LeveretClockSkew", ofMinutes(5))),
 
     // The safety of queues
     QUEUE_DOWN(define(CRITICAL, QUEUE)
             .title("Queue {name} is down", "{count} queues are down")
             .nextStep("Start the nodes that led them.")
-            .manual("operating/mirroring.md#availability-or-safety")
+            .manual("docs/operating/mirroring.md#availability-or-safety")
             .alert("LeveretQueuesLeaderless", ofMinutes(1))),
     QUEUE_BLOCKED(define(CRITICAL, QUEUE)
             .title("Queue {name} is blocked", "{count} queues are blocked")
             .nextStep("Synchronise or add mirrors, or lower ha-min-in-sync.")
-            .manual("operating/mirroring.md#availability-or-safety")
+            .manual("docs/operating/mirroring.md#availability-or-safety")
             .alert("LeveretQueuesBlocked", ofMinutes(1))),
     COMMITS_STALLED(define(CRITICAL, QUEUE)
             .title("Queue {name} confirms nothing", "{count} queues confirm nothing")
             .nextStep("Check that most nodes run, reach each other, and can write to their disks.")
-            .manual("operating/troubleshooting.md#confirms-are-slow")
+            .manual("docs/operating/troubleshooting.md#confirms-are-slow")
             .alert("LeveretCommitsStalled", ofSeconds(30))),
     QUEUE_INCOMPLETE(define(CRITICAL, QUEUE)
             .title("Queue {name} may lack older messages", "{count} queues may lack older messages")
             .nextStep("Start the nodes that have the messages, and keep their disks.")
-            .manual("operating/mirroring.md#incomplete-queues")
+            .manual("docs/operating/mirroring.md#incomplete-queues")
             .alert("LeveretQueuesIncomplete", ofMinutes(1))),
     REPLICA_FAULTY(define(CRITICAL, QUEUE)
             .title("Queue {name} has a faulty replica", "{count} queues have a faulty replica")
             .nextStep("Check the disk of the replica's node, and read the cause in its log.")
-            .manual("operating/alarms.md#queue-faults-and-disk-corruption")
+            .manual("docs/operating/alarms.md#queue-faults-and-disk-corruption")
             .alert("LeveretReplicasFaulty", ofMinutes(2))),
     QUEUE_AT_RISK(define(WARNING, QUEUE)
             .title("Queue {name} is at risk", "{count} queues are at risk")
             .nextStep("Stop no node until each queue has a mirror in sync that can take over.")
-            .manual("operating/mirroring.md#safety-verdicts")
+            .manual("docs/operating/mirroring.md#safety-verdicts")
             .alert("LeveretQueuesAtRisk", ofMinutes(5))),
     MIRRORS_NOT_SYNCHRONISED(define(WARNING, QUEUE)
             .title("Queue {name} has a mirror that is not synchronised", "{count} queues have mirrors that are not synchronised")
             .nextStep("Synchronise them, or set ha-sync-mode to automatic.")
-            .manual("operating/mirroring.md#synchronisation")
+            .manual("docs/operating/mirroring.md#synchronisation")
             .alert("LeveretMirrorsOutOfSync", ofMinutes(30))),
     MESSAGES_SET_ASIDE(define(CRITICAL, NODE)
             .title("{name} has set messages aside", "{count} nodes have set messages aside")
             .nextStep("Restore or discard them.")
-            .manual("operating/recovery.md#set-aside-messages")
+            .manual("docs/operating/recovery.md#set-aside-messages")
             .orLower()
             .visibleTo(Tag.MONITORING)
             .alert("LeveretMessagesSetAside", ofMinutes(5))),
@@ -130,72 +130,72 @@ public enum ProblemKind {
     MESSAGES_LOST(define(CRITICAL, QUEUE)
             .title("Queue {name} has lost messages", "{count} queues have lost messages")
             .nextStep("Remove the cause, publish the messages again, and acknowledge the loss.")
-            .manual("operating/troubleshooting.md#messages-are-discarded")
+            .manual("docs/operating/troubleshooting.md#messages-are-discarded")
             .orLower()
             .silencedAs(DiagnosisKind.DISCARDING)
             .alert("LeveretMessagesLost", ZERO)),
     LARGE_DISCARD(define(CRITICAL, QUEUE)
             .title("{name} has discarded a large number of messages", "{count} queues or exchanges have discarded a large number of messages")
             .nextStep("Remove the cause, publish the messages again, and acknowledge the loss.")
-            .manual("operating/troubleshooting.md#messages-are-discarded")
+            .manual("docs/operating/troubleshooting.md#messages-are-discarded")
             .silencedAs(DiagnosisKind.DISCARDING)
             .alert("LeveretLargeDiscard", ZERO)),
     NO_CONSUMER(define(CRITICAL, QUEUE)
             .title("Queue {name} has no consumer", "{count} queues have no consumer")
             .nextStep("Start a consumer, or delete the queue if it is no longer needed.")
-            .manual("operating/troubleshooting.md#messages-are-not-flowing")
+            .manual("docs/operating/troubleshooting.md#messages-are-not-flowing")
             .orLower()
             .silencedAs(DiagnosisKind.NO_CONSUMER)
             .alert("LeveretNoConsumer", ofMinutes(5))),
     STUCK_CONSUMER(define(CRITICAL, QUEUE)
             .title("Queue {name} has a stuck consumer", "{count} queues have a stuck consumer")
             .nextStep("Unless the client is still working, restart it or close its connection, which requeues its messages.")
-            .manual("operating/troubleshooting.md#messages-are-not-flowing")
+            .manual("docs/operating/troubleshooting.md#messages-are-not-flowing")
             .orLower()
             .silencedAs(DiagnosisKind.STUCK_CONSUMER)
             .alert("LeveretStuckConsumer", ofMinutes(5))),
     REDELIVERY_LOOP(define(CRITICAL, QUEUE)
             .title("Queue {name} keeps redelivering a message", "{count} queues keep redelivering a message")
             .nextStep("Fix the consumer, or end the loop with a delivery-limit and a dead-letter queue.")
-            .manual("operating/troubleshooting.md#messages-are-not-flowing")
+            .manual("docs/operating/troubleshooting.md#messages-are-not-flowing")
             .orLower()
             .silencedAs(DiagnosisKind.REDELIVERY_LOOP)
             .alert("LeveretRedeliveryLoop", ofMinutes(5))),
     GROWING(define(CRITICAL, QUEUE)
             .title("Queue {name} keeps growing", "{count} queues keep growing")
             .nextStep("Address the named cause, add consumers, or publish less.")
-            .manual("operating/troubleshooting.md#messages-are-not-flowing")
+            .manual("docs/operating/troubleshooting.md#messages-are-not-flowing")
             .orLower()
             .silencedAs(DiagnosisKind.GROWING)
             .alert("LeveretQueuesGrowing", ofMinutes(15))),
     DEAD_LETTERS_BLOCKED(define(WARNING, QUEUE)
             .title("The dead letters of queue {name} are blocked", "The dead letters of {count} queues are blocked")
             .nextStep("Declare and bind the dead-letter target, or make room in it. The dead letters then leave by themselves.")
-            .manual("operating/troubleshooting.md#messages-are-not-flowing")
+            .manual("docs/operating/troubleshooting.md#messages-are-not-flowing")
             .silencedAs(DiagnosisKind.DEAD_LETTERS_BLOCKED)
             .alert("LeveretDeadLettersBlocked", ofMinutes(5))),
     DISCARDING(define(WARNING, QUEUE)
             .title("Queue {name} keeps discarding messages", "{count} queues keep discarding messages")
             .nextStep("Add or fix consumers, change the named setting, or keep the messages in a dead-letter queue.")
-            .manual("operating/troubleshooting.md#messages-are-discarded")
+            .manual("docs/operating/troubleshooting.md#messages-are-discarded")
             .silencedAs(DiagnosisKind.DISCARDING)
             .alert("LeveretMessagesDiscarded", ofMinutes(15))),
     UNROUTABLE(define(WARNING, EXCHANGE)
             .title("Exchange {name} keeps dropping unroutable messages", "{count} exchanges keep dropping unroutable messages")
             .nextStep("Look up the dropped routing keys, and add the missing binding or correct the publisher.")
-            .manual("operating/troubleshooting.md#messages-are-discarded")
+            .manual("docs/operating/troubleshooting.md#messages-are-discarded")
             .silencedAs(DiagnosisKind.UNROUTABLE)
             .alert("LeveretUnroutableDropped", ofMinutes(15))),
     QUEUE_FULL(define(WARNING, QUEUE)
             .title("Queue {name} is full and refuses publishes", "{count} queues are full and refuse publishes")
             .nextStep("Add consumers, or raise the named limit. Publishers must send the refused messages again.")
-            .manual("operating/troubleshooting.md#messages-are-discarded")
+            .manual("docs/operating/troubleshooting.md#messages-are-discarded")
             .silencedAs(DiagnosisKind.DISCARDING)
             .alert("LeveretQueuesFull", ofMinutes(5))),
     QUEUE_PAUSED(define(WARNING, QUEUE)
             .title("Queue {name} is paused", "{count} queues are paused")
             .nextStep("Resume the deliveries, or pause them again with an end time.")
-            .manual("operating/troubleshooting.md#messages-are-not-flowing")
+            .manual("docs/operating/troubleshooting.md#messages-are-not-flowing")
             .silencedAs(DiagnosisKind.PAUSED)
             .alert("LeveretQueuesPaused", ofMinutes(60))),
 
@@ -203,37 +203,37 @@ public enum ProblemKind {
     PASSIVE_LINK_DOWN(define(CRITICAL, VHOST)
             .title("The passive vhost {name} does not replicate", "{count} passive vhosts do not replicate")
             .nextStep("Repair the connection to the active cluster. If that cluster is lost, promote this one.")
-            .manual("operating/active-passive.md#monitor-the-lag")
+            .manual("docs/operating/active-passive.md#monitor-the-lag")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretReplicationLinkDown", ofMinutes(2))),
     PASSIVE_LAG(define(WARNING, VHOST)
             .title("The passive vhost {name} lags", "{count} passive vhosts lag")
             .nextStep("Check the network to the active cluster, and this cluster's disks and alarms.")
-            .manual("operating/active-passive.md#monitor-the-lag")
+            .manual("docs/operating/active-passive.md#monitor-the-lag")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretReplicationLag", ofMinutes(5))),
     PASSIVE_INCOMPLETE(define(WARNING, VHOST)
             .title("The passive vhost {name} still lacks the backlog", "{count} passive vhosts still lack the backlog")
             .nextStep("Wait while the number of waiting messages falls. Otherwise check this cluster's disks and alarms.")
-            .manual("operating/active-passive.md#monitor-the-lag")
+            .manual("docs/operating/active-passive.md#monitor-the-lag")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretCopyNotComplete", ofMinutes(30))),
     ACTIVE_TWICE(define(WARNING, VHOST)
             .title("Vhost {name} is active in both clusters", "{count} vhosts are active in both clusters")
             .nextStep("Run 'passive follow' on the cluster that should be passive. If both are to stay active, run 'passive forget' on the promoted one.")
-            .manual("operating/active-passive.md#status-of-the-active-cluster")
+            .manual("docs/operating/active-passive.md#status-of-the-active-cluster")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretActiveTwice", ofMinutes(5))),
     BRIDGE_DOWN(define(WARNING, BRIDGE)
             .title("Bridge {name} is down", "{count} shovels or federation links are down")
             .nextStep("Correct the definition, or start the other broker. Messages wait at the source.")
-            .manual("operating/shovels.md#status")
+            .manual("docs/operating/shovels.md#status")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretBridgeDown", ofMinutes(5))),
     BRIDGE_BLOCKED(define(WARNING, BRIDGE)
             .title("Bridge {name} cannot deliver", "{count} shovels or federation links cannot deliver")
             .nextStep("Make room at the destination, or end its alarm.")
-            .manual("operating/shovels.md#refused-messages")
+            .manual("docs/operating/shovels.md#refused-messages")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretBridgeBlocked", ofMinutes(10))),
 
@@ -241,38 +241,38 @@ public enum ProblemKind {
     NODE_DRAINED(define(INFO, NODE)
             .title("{name} is in maintenance mode", "{count} nodes are in maintenance mode")
             .nextStep("Revive each node when its maintenance is done.")
-            .manual("operating/maintenance.md#drain-and-revive")),
+            .manual("docs/operating/maintenance.md#drain-and-revive")),
     MIRRORS_SYNCING(define(INFO, QUEUE)
             .title("Queue {name} is synchronising a mirror", "{count} queues are synchronising mirrors")
             .nextStep("Stop no node until the mirrors are in sync.")
-            .manual("operating/mirroring.md#synchronisation")),
+            .manual("docs/operating/mirroring.md#synchronisation")),
     RECENT_DISCARDS(define(INFO, QUEUE)
             .title("{name} has discarded or refused messages", "{count} queues or exchanges have discarded or refused messages")
             .nextStep("If this was intended, acknowledge it. The note ends an hour after the last discard.")
-            .manual("operating/troubleshooting.md#messages-are-discarded")
+            .manual("docs/operating/troubleshooting.md#messages-are-discarded")
             .silencedAs(DiagnosisKind.DISCARDING)),
     MESSAGES_REMOVED(define(INFO, QUEUE)
             .title("{name} was purged or deleted with messages", "{count} queues were purged or deleted with messages")
             .nextStep("Check in the timeline that this was intended. The note ends after an hour.")
-            .manual("operating/timeline.md#purges-and-deletions")),
+            .manual("docs/operating/timeline.md#purges-and-deletions")),
     QUEUE_NOT_MIRRORED(define(INFO, QUEUE)
             .title("Queue {name} has no mirror", "{count} queues have no mirror")
             .nextStep("Mirror them with a policy that has ha-mode. If a queue has a policy, add it there.")
-            .manual("operating/mirroring.md")),
+            .manual("docs/operating/mirroring.md")),
     QUEUE_WITHOUT_SPARE(define(INFO, QUEUE)
             .title(
                     "Queue {name} would stop after the loss of a node or zone",
                     "{count} queues would stop after the loss of a node or zone")
             .nextStep("Add mirrors or zones, or lower ha-min-in-sync.")
-            .manual("operating/mirroring.md#availability-or-safety")),
+            .manual("docs/operating/mirroring.md#availability-or-safety")),
     NO_SPARE_NODE(define(INFO, CLUSTER)
             .title("The loss of one node would pause the cluster")
             .nextStep("Add a third node or a witness.")
-            .manual("operating/clustering.md#two-nodes-and-a-witness")),
+            .manual("docs/operating/clustering.md#two-nodes-and-a-witness")),
     LEADERS_UNBALANCED(define(INFO, CLUSTER)
             .title("The leaders of the queues are unevenly spread")
             .nextStep("Rebalance them.")
-            .manual("operating/maintenance.md#rebalance-queues")
+            .manual("docs/operating/maintenance.md#rebalance-queues")
             .visibleTo(Tag.ADMINISTRATOR));
 
     /** The shipped Prometheus rule of a kind, which fires once the problem has lasted for {@code delay}. */
@@ -403,7 +403,7 @@ public enum ProblemKind {
         }
 
         Definition manual(String page) {
-            manual = page;
+            manual = page.substring("docs/".length());
             return this;
         }
 
