@@ -71,18 +71,10 @@ public record Remedy(String label, String path, Map<String, String> fields) {
         }
         DiagnosisKind silence = kind.silence();
         if (silence != null && exists) {
-            remedies.add(link("This is expected", Paths.silence(vhost, name, silenceWord(silence, object))));
+            String word = SilenceKind.of(silence, object.reason()).word();
+            remedies.add(link("This is expected", Paths.silence(vhost, name, word)));
         }
         return remedies;
-    }
-
-    /** Narrows a silence of discards to their reason, so that it does not hide later losses of another kind. */
-    private static String silenceWord(DiagnosisKind silence, AffectedObject object) {
-        if (object.hasType(ObjectType.EXCHANGE)) {
-            return DiagnosisKind.UNROUTABLE.word();
-        }
-        SilenceKind narrow = SilenceKind.parse(silence.word() + ":" + object.reason());
-        return narrow == null ? silence.word() : narrow.word();
     }
 
     private static Remedy link(String label, String path) {
