@@ -35,7 +35,7 @@ final class ProblemLinks {
             case NO_CONSUMER, STUCK_CONSUMER, REDELIVERY_LOOP, GROWING, DEAD_LETTERS_BLOCKED ->
                 "/queues?diagnosis=" + kind.word();
             case MESSAGES_LOST, LARGE_DISCARD, DISCARDING, UNROUTABLE, RECENT_DISCARDS -> DISCARDS;
-            case MESSAGES_REMOVED -> "/history";
+            case MESSAGES_REMOVED -> "/timeline";
             case PASSIVE_LINK_DOWN, PASSIVE_LAG -> frame.isMonitoring() ? "/passive" : null;
             default ->
                 switch (kind.scope()) {

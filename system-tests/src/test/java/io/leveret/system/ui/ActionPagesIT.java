@@ -112,7 +112,7 @@ class ActionPagesIT {
                                     .contains("it is drained"));
             assertThat(cluster.get("/api/nodes/" + leader).path("being_drained").asBoolean())
                     .isTrue();
-            operator.reads("#health.warn", leader.replace("@localhost", "") + " drained");
+            operator.reads("#health", leader + " is in maintenance mode");
             operator.clicks("Revive");
             operator.reads("main", "accepts clients again");
             cluster.awaitUsable(Cluster.number(leader));
@@ -135,9 +135,9 @@ class ActionPagesIT {
                             .status())
                     .isEqualTo(201);
             operator.opens("/");
-            operator.reads("#bridges", "1 down");
+            operator.reads("[data-kind=bridge_down]", "chore");
             operator.picture("action-shovel-down");
-            operator.clicks("See why");
+            operator.clicks("Repair it");
             operator.reads("main", "NOT_ALLOWED", "typo");
             operator.clicks("Edit");
             operator.reads("main", "Edit shovel chore");

@@ -28,7 +28,7 @@ class FailoverHintsIT {
         }
         try (Operator operator = new Operator(cluster)) {
             operator.logsIn();
-            operator.reads("#health", "1 queue not safe");
+            operator.reads("#notes", "Queue reports has no mirror");
             cluster.kill(3);
             operator.opens("/queues");
             operator.reads(
@@ -42,8 +42,8 @@ class FailoverHintsIT {
                     .containsPattern("\"down_queues\":\\[\\{[^}]*\"reports\"");
 
             cluster.restart(3);
-            operator.opens("/");
-            operator.reads("main", "are uneven", "0 on " + Cluster.name(3));
+            operator.opens("/cluster");
+            operator.reads("[data-kind=leaders_unbalanced]", "are uneven", "0 on " + Cluster.name(3));
             await().until(() -> cluster.get("/api/queues").findValues("synchronised_slave_nodes").stream()
                             .filter(mirrors -> mirrors.size() == 2)
                             .count()

@@ -36,7 +36,7 @@ class GalleryIT {
 
     private void takeFlowProblems(Operator operator) throws IOException {
         operator.opens("/");
-        operator.reads("#diagnoses", "mail.transactional", "mail.newsletter", "invoices.render");
+        operator.reads("#problems", "mail.transactional", "mail.newsletter", "invoices.render");
         take(operator, "flow-problems", "/");
         take(operator, "queues-problems", "/queues");
         take(operator, "queue", "/queues/%2F/mail.transactional?span=1+minute");
@@ -53,7 +53,7 @@ class GalleryIT {
         take(operator, "failover", "/queues/%2F/" + Shop.BUSIEST_QUEUE + "?span=1+minute");
         cluster.kill(2);
         operator.opens("/");
-        operator.reads("main", "force_boot");
+        operator.reads("#problems", "no majority");
         takeOpenPage(operator, "no-majority");
     }
 

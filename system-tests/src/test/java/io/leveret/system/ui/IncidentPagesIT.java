@@ -33,7 +33,7 @@ class IncidentPagesIT {
             operator.logsIn();
             // Other tests may have left queues in other virtual hosts.
             operator.opens("/?frame=1&shown=%2F");
-            operator.reads("#calm #safety", "1 queue has no mirroring policy", "1 queue would survive");
+            operator.reads("#problems", "No problems", "incident.single has no mirror");
             operator.picture("incident-before");
             cluster.kill(3);
             withOneNodeDown(operator);
@@ -42,11 +42,13 @@ class IncidentPagesIT {
             operator.opens(MIRRORED);
             cluster.startTheDead();
             operator.reads("#verdict", "Safe", "3 of 3 replicas are in sync");
-            operator.reads("#health.warn", "3 of 3 nodes");
+            operator.reads("#health", "3 of 3 nodes");
             operator.opens("/");
-            operator.reads("#calm #safety", "1 queue would survive");
-            assertThat(operator.reads("main", "What is safe")).doesNotContain("is down", "paused");
+            operator.reads("#problems", "No problems");
+            assertThat(operator.reads("main", "")).doesNotContain("is down", "paused");
             operator.reads("#charts", "rabbit3 down at");
+            operator.opens("/cluster");
+            operator.reads("#safety", "1 queue would survive", "If rabbit3 is lost: 1 queue unavailable");
         }
     }
 
@@ -54,24 +56,22 @@ class IncidentPagesIT {
     private static void withOneNodeDown(Operator operator) throws IOException {
         operator.reads("#health.bad", "2 of 3 nodes", "down");
         operator.reads(
-                "#urgent #safety",
-                "1 queue has no leader",
-                "one more node would pause",
-                "All queues stop if",
-                "Start rabbit3@localhost.");
-        operator.reads(
-                "#dead-nodes section",
-                "rabbit3@localhost is down since",
-                "1 queue has no leader",
-                "leveret start rabbit3");
+                "#problems [data-kind=node_down]",
+                "rabbit3@localhost is down",
+                "Start rabbit3@localhost",
+                "incident.single is down",
+                "incident.mirrored would not survive");
+        operator.unfoldsProblem("node_down");
+        operator.reads("#problem-node_down", "One more failure stops the cluster", "leveret start");
         operator.picture("incident-one-down");
     }
 
     private static void withoutAMajority(Operator operator) throws IOException {
-        operator.reads("#health.bad", "1 of 3 nodes · paused, no majority");
-        operator.reads("#alarms section", "The cluster has no majority", "force_boot");
+        operator.reads("#health.bad", "1 of 3 nodes · The cluster has no majority");
+        operator.unfoldsProblem("no_majority");
+        operator.reads("[data-kind=no_majority]", "Start rabbit2@localhost and rabbit3@localhost", "force_boot");
         operator.picture("incident-two-down");
-        for (String page : List.of("/", "/cluster", MIRRORED, "/queues")) {
+        for (String page : List.of("/cluster", MIRRORED, "/queues")) {
             operator.opens(page);
             assertThat(operator.reads("main", "Node paused", "Start rabbit2@localhost and rabbit3@localhost."))
                     .as(page)

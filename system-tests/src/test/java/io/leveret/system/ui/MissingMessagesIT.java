@@ -56,7 +56,7 @@ class MissingMessagesIT {
                 findExplanation(operator, loss);
             }
             operator.opens("/");
-            operator.clicks("Show all discards");
+            operator.clicks("Recent discards");
             operator.reads(
                     "tr[data-reason=queue_expired]", "reports", "deleted queue", "expires = 1 in policy 'reports'");
             operator.reads("tr[data-reason=queue_auto_deleted]", "replies", "queue property auto_delete");
@@ -75,7 +75,7 @@ class MissingMessagesIT {
 
     private static void findExplanation(Operator operator, Loss loss) throws IOException {
         operator.opens("/");
-        operator.clicks("Show all discards");
+        operator.clicks("Recent discards");
         operator.reads("h1", "Recent discards");
         await().untilAsserted(() -> {
             operator.reloads();

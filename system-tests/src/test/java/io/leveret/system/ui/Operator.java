@@ -72,9 +72,13 @@ final class Operator implements AutoCloseable {
 
     /** Follows a link, and fills in the login form that it leads to. */
     void logsInFor(String path) {
+        logsInFor(path, "guest", "guest");
+    }
+
+    void logsInFor(String path, String user, String password) {
         opens(path);
-        browser.findElement(By.id("u")).sendKeys("guest");
-        browser.findElement(By.id("p")).sendKeys("guest");
+        browser.findElement(By.id("u")).sendKeys(user);
+        browser.findElement(By.id("p")).sendKeys(password);
         browser.findElement(By.cssSelector("button.go")).click();
         reads("nav.tabs", "Overview");
     }
@@ -117,6 +121,14 @@ final class Operator implements AutoCloseable {
     void unfolds(String title) {
         browser.findElements(By.xpath("//details[not(@open)]/summary[.='" + title + "']"))
                 .forEach(WebElement::click);
+    }
+
+    /** Opens the details of the overview's problem of this kind, once it is listed. */
+    void unfoldsProblem(String kind) {
+        await().until(() -> {
+            browser.findElement(By.cssSelector("[data-kind=" + kind + "] summary")).click();
+            return true;
+        });
     }
 
     /** Replaces the text of the field with this label, or chooses an option. */
@@ -184,6 +196,13 @@ final class Operator implements AutoCloseable {
             picture(name + "-" + width + "-" + scheme);
         }
         return size("scrollWidth");
+    }
+
+    /** Returns a property of an element's bounding box, such as "bottom", on a screen of this width. */
+    int measures(String selector, String property, int width) {
+        screen(width, 600);
+        String script = "scrollTo(0, 0); return document.querySelector(arguments[0]).getBoundingClientRect()[arguments[1]]";
+        return ((Number) browser.executeScript(script, selector, property)).intValue();
     }
 
     /** A window cannot be as narrow as a phone. */

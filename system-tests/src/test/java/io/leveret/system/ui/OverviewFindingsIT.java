@@ -138,7 +138,11 @@ class OverviewFindingsIT {
 
     private void readTheOverview() throws Exception {
         operator.opens("/");
-        operator.reads("body", "· unroutable messages");
+        operator.reads("[data-kind=unroutable]", "amq.topic");
+        operator.reads("[data-kind=queue_paused]", "forgotten", "without an end time");
+        operator.reads("[data-kind=dead_letters_blocked]", "3 dead letters", "exchange 'absent'");
+        checkLayout("findings");
+        operator.clicks("Recent discards");
         Map.of(
                         "maxlen",
                         "max-length = 40 in policy 'all'",
@@ -156,10 +160,8 @@ class OverviewFindingsIT {
                         "Target queue full: full",
                         "unroutable",
                         "no alternate-exchange")
-                .forEach((reason, setting) -> operator.reads("#discarded tr[data-reason=" + reason + "]", setting));
-        operator.reads("#diagnoses tr[data-kind=paused]", "forgotten", "without an end time");
-        operator.reads("#diagnoses tr[data-kind=dead_letters_blocked]", "3 dead letters", "exchange 'absent'");
-        checkLayout("findings");
+                .forEach((reason, setting) -> operator.reads("tr[data-reason=" + reason + "]", setting));
+        checkLayout("findings-discards");
     }
 
     private void checkLayout(String name) throws Exception {
@@ -199,8 +201,8 @@ class OverviewFindingsIT {
                         .contains("work\tno consumer for at least", "alone\tdown: it waits for " + cluster.nodeName(3))
                         .doesNotContain("batch", "waiting"));
         operator.opens("/");
-        operator.reads("#diagnoses tr[data-kind=down]", "alone");
-        operator.clicks("2 diagnoses are silenced");
+        operator.reads("[data-kind=queue_down]", "alone");
+        operator.clicks("2 silences");
         operator.clicks("End silence");
         operator.reads("main", "is reported again for batch");
         await().until(() -> cluster.get("/api/queues/%2F/batch").has("diagnosis"));

@@ -69,8 +69,8 @@ class SafetyIT {
             operator.reads("#verdict", "Incomplete", "about 120 older messages only on " + LEADER, "keep its disk");
             operator.picture("safety-queue");
             operator.opens("/");
-            assertThat(operator.reads("#safety", "about 120 older messages", "Incomplete", "keep its disk"))
-                    .doesNotContain("with all messages");
+            operator.unfoldsProblem("queue_incomplete");
+            operator.reads("[data-kind=node_down] [data-kind=queue_incomplete]", QUEUE, "about 120", "keep its disk");
             operator.picture("safety-overview");
         }
         assertThat(messages()).isZero();
@@ -115,7 +115,7 @@ class SafetyIT {
             operator.clicks("Synchronise now");
             operator.reads("main", "Synchronisation has started for 1 queue.");
             cluster.awaitInSync(QUEUE, 2);
-            operator.opens("/");
+            operator.opens("/cluster");
             operator.reads("#safety", "1 queue would survive");
         }
         cluster.kill(3);
