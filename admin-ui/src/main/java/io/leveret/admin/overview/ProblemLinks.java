@@ -34,7 +34,7 @@ final class ProblemLinks {
             case QUEUE_PAUSED -> "/queues?deliveries=paused";
             case NO_CONSUMER, STUCK_CONSUMER, REDELIVERY_LOOP, GROWING, DEAD_LETTERS_BLOCKED ->
                 "/queues?diagnosis=" + kind.word();
-            case MESSAGES_LOST, LARGE_DISCARD, DISCARDING, UNROUTABLE, RECENT_DISCARDS -> DISCARDS;
+            case MESSAGES_LOST, LARGE_DISCARD, DISCARDING, QUEUE_FULL, UNROUTABLE, RECENT_DISCARDS -> DISCARDS;
             case MESSAGES_REMOVED -> "/timeline";
             case PASSIVE_LINK_DOWN, PASSIVE_LAG -> frame.isMonitoring() ? "/passive" : null;
             default ->

@@ -91,7 +91,7 @@ public record ProblemRow(Problem problem, PageFrame frame, Instant now) {
     }
 
     public List<Remedy> remedies() {
-        List<Remedy> remedies = new ArrayList<>(Remedy.forKind(kind(), frame));
+        List<Remedy> remedies = new ArrayList<>(Remedy.forAll(problem, frame));
         if (isSingle()) {
             remedies.addAll(items().get(0).remedies());
         }

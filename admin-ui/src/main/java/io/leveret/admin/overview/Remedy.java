@@ -5,6 +5,7 @@ import io.leveret.admin.web.text.Formats;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.problem.AffectedObject;
 import io.leveret.model.problem.ObjectType;
+import io.leveret.model.problem.Problem;
 import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.view.DiagnosisKind;
 import io.leveret.model.view.SafetyReason;
@@ -20,21 +21,23 @@ import org.jspecify.annotations.Nullable;
  * @param fields the fields that a button posts to {@code path}; empty for a link
  */
 public record Remedy(String label, String path, Map<String, String> fields) {
-    /** Returns the remedies that apply to all objects of a kind together. */
-    static List<Remedy> forKind(@Nullable ProblemKind kind, PageFrame frame) {
-        if (kind == ProblemKind.QUEUE_NOT_MIRRORED && frame.isPolicymaker()) {
+    /** Returns the remedies that apply to all objects of a problem together. */
+    static List<Remedy> forAll(Problem problem, PageFrame frame) {
+        if (problem.hasKind(ProblemKind.QUEUE_NOT_MIRRORED) && frame.isPolicymaker()) {
             return List.of(link("Add a policy", "/policies#edit"));
-        } else if (kind == null || !frame.isAdministrator()) {
+        } else if (!frame.isAdministrator()) {
             return List.of();
+        } else if (problem.hasKind(ProblemKind.LEADERS_UNBALANCED)) {
+            return List.of(
+                    new Remedy("Rebalance leaders…", "/cluster", Map.of("do", "rebalance", "leaders_only", "on")));
+        } else if (problem.hasKind(ProblemKind.NODE_DRAINED)) {
+            return List.of(link("Revive…", "/maintenance"));
         }
-        return switch (kind) {
-            case MIRRORS_NOT_SYNCHRONISED ->
-                List.of(new Remedy("Synchronise now", "/synchronise", Map.of("in", frame.vhost())));
-            case LEADERS_UNBALANCED ->
-                List.of(new Remedy("Rebalance leaders…", "/cluster", Map.of("do", "rebalance", "leaders_only", "on")));
-            case NODE_DRAINED -> List.of(link("Revive…", "/maintenance"));
-            default -> List.of();
-        };
+        boolean needsSync = problem.objects().stream()
+                .anyMatch(object -> SafetyReason.NOT_SYNCHRONISED.word().equals(object.reason()));
+        return needsSync
+                ? List.of(new Remedy("Synchronise now", "/synchronise", Map.of("in", frame.vhost())))
+                : List.of();
     }
 
     static List<Remedy> forObject(@Nullable ProblemKind kind, AffectedObject object, PageFrame frame) {
@@ -52,11 +55,6 @@ public record Remedy(String label, String path, Map<String, String> fields) {
                 remedies.add(new Remedy("Resume deliveries", "/queue/resume", Map.of("in", vhost, "name", name)));
             case STUCK_CONSUMER -> remedies.add(link("Find the consumer", page + "#consumers"));
             case UNROUTABLE -> remedies.add(link("Bindings", Paths.exchange(vhost, name)));
-            case QUEUE_AT_RISK -> {
-                if (SafetyReason.NOT_SYNCHRONISED.word().equals(object.reason())) {
-                    remedies.add(link("Synchronise…", page + "#copies"));
-                }
-            }
             case REDELIVERY_LOOP -> {
                 if (frame.isPolicymaker()) {
                     remedies.add(link("Add retries", Paths.addRetries(vhost, name)));
@@ -65,6 +63,11 @@ public record Remedy(String label, String path, Map<String, String> fields) {
             case BRIDGE_DOWN, BRIDGE_BLOCKED -> {
                 if (page != null) {
                     remedies.add(link("Repair it", page));
+                }
+            }
+            case DISCARDING, QUEUE_FULL, DEAD_LETTERS_BLOCKED -> {
+                if (frame.isPolicymaker()) {
+                    remedies.add(link("Review its settings", Paths.queue(vhost, name) + "#pol-h"));
                 }
             }
             default -> {}

@@ -37,6 +37,7 @@ class ProblemLayoutIT {
             cluster = started;
             operator = browser;
             shop.open();
+            declareUnmirroredQueue();
             operator.logsIn();
             operator.reads("#problems h2", "No problems");
             photograph("problems-healthy");
@@ -59,6 +60,14 @@ class ProblemLayoutIT {
             cluster.kill(2);
             operator.reads("[data-kind=no_majority]", "Start");
             photograph("problems-no-majority");
+        }
+    }
+
+    private void declareUnmirroredQueue() throws Exception {
+        String policy = "{\"pattern\":\"^legacy\",\"priority\":9,\"definition\":{\"max-length\":1000}}";
+        cluster.api("PUT", "/api/policies/%2F/legacy", policy);
+        try (Connection connection = cluster.connect(3)) {
+            fill(connection.createChannel(), "legacy.erp", 0, Map.of("x-queue-master-locator", "client-local"));
         }
     }
 
