@@ -36,10 +36,10 @@ final class ProblemLinks {
                 "/queues?diagnosis=" + kind.word();
             case MESSAGES_LOST, LARGE_DISCARD, DISCARDING, QUEUE_FULL, UNROUTABLE, RECENT_DISCARDS -> DISCARDS;
             case MESSAGES_REMOVED -> "/timeline";
-            case PASSIVE_LINK_DOWN, PASSIVE_LAG -> frame.isMonitoring() ? "/passive" : null;
             default ->
                 switch (kind.scope()) {
                     case CLUSTER, NODE, LINK -> frame.isMonitoring() ? "/cluster" : null;
+                    case VHOST -> frame.isMonitoring() ? "/passive" : null;
                     default -> null;
                 };
         };

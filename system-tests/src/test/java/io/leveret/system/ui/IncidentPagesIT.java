@@ -60,7 +60,7 @@ class IncidentPagesIT {
                 "rabbit3@localhost is down",
                 "Start rabbit3@localhost",
                 "incident.single is down",
-                "incident.mirrored would not survive");
+                "incident.mirrored is at risk");
         operator.unfoldsProblem("node_down");
         operator.reads("#problem-node_down", "One more failure stops the cluster", "leveret start");
         operator.picture("incident-one-down");

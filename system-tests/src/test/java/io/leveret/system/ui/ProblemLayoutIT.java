@@ -44,7 +44,7 @@ class ProblemLayoutIT {
 
             cluster.kill(3);
             operator.reads("[data-kind=node_down] [data-kind=queue_down]", "down");
-            operator.reads("[data-kind=node_down] [data-kind=queue_at_risk]", "would not survive");
+            operator.reads("[data-kind=node_down] [data-kind=queue_at_risk]", "at risk");
             assertFitsFirstScreen();
             photograph("problems-node-down");
 

@@ -7,6 +7,7 @@ import io.leveret.model.problem.Problem;
 import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.problem.ProblemList;
 import io.leveret.model.problem.ProblemQuery;
+import io.leveret.model.problem.ProblemSeverity;
 import io.leveret.model.view.NodeFigures;
 import io.leveret.model.view.NodeView;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ final class NodeStateProblems {
     }
 
     private static Problem toProblem(ProblemKind kind, List<String> names) {
-        String severity = kind.severity().word();
+        String severity = (kind.mayBeLower() ? ProblemSeverity.WARNING : kind.severity()).word();
         NextStep step = NextStep.of(kind.nextStep());
         List<AffectedObject> objects = names.stream()
                 .map(name -> new AffectedObject(kind.scope().word(), null, name, severity, null, null, 0, "", step))
