@@ -53,7 +53,7 @@ final class ProblemLinks {
         } else if (vhost == null) {
             return toKind(kind, frame);
         } else if (kind == ProblemKind.MESSAGES_REMOVED) {
-            return Paths.history("queue", vhost, name);
+            return Paths.history("", vhost, name);
         }
         String anchor = DISCARDS.equals(toKind(kind, frame)) ? "#discards" : "";
         if (object.hasType(ObjectType.QUEUE)) {

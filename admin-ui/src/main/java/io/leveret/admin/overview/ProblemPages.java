@@ -1,35 +1,48 @@
 package io.leveret.admin.overview;
 
+import io.leveret.admin.cluster.BrokerCommands;
+import io.leveret.admin.cluster.BrokerRefusedException;
 import io.leveret.admin.cluster.ClusterClock;
 import io.leveret.admin.cluster.QueueList;
+import io.leveret.admin.web.form.FormAction;
+import io.leveret.admin.web.page.NoAccessException;
 import io.leveret.admin.web.page.Page;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.page.ProblemCache;
 import io.leveret.admin.web.page.ProblemSummary;
+import io.leveret.admin.web.text.Formats;
+import io.leveret.model.api.DiscardOperations;
 import io.leveret.model.control.DiagnosisQuery;
+import io.leveret.model.control.DiscardAcknowledgement;
+import io.leveret.model.problem.ObjectType;
 import io.leveret.model.problem.ProblemQuery;
 import io.leveret.model.view.DiagnosisList;
 import io.leveret.model.view.DiscardReport;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.springframework.ui.Model;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.ModelAttribute;
+import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.servlet.mvc.support.RedirectAttributes;
 
 /** Serves the evidence behind the overview's list: the problems with their objects, and the recent discards. */
 @Page
 class ProblemPages {
-    private static final int MAX_OBJECTS_OF_ALL_KINDS = 50;
+    private static final int MAX_OBJECTS_OF_ALL_KINDS = 20;
     private static final int MAX_DISCARDS = 1_000;
 
     private final ProblemCache problems;
+    private final BrokerCommands commands;
     private final QueueList queueList;
     private final ClusterClock clock;
 
-    ProblemPages(ProblemCache problems, QueueList queueList, ClusterClock clock) {
+    ProblemPages(ProblemCache problems, BrokerCommands commands, QueueList queueList, ClusterClock clock) {
         this.problems = problems;
+        this.commands = commands;
         this.queueList = queueList;
         this.clock = clock;
     }
@@ -62,5 +75,29 @@ class ProblemPages {
                 "isComplete",
                 list.isComplete() && report != null && report.outdatedNodes().isEmpty());
         return "overview/discards";
+    }
+
+    @PostMapping("/discards/acknowledge")
+    String acknowledge(
+            @RequestParam String in,
+            @RequestParam String name,
+            @RequestParam Map<String, String> fields,
+            @ModelAttribute("frame") PageFrame frame,
+            RedirectAttributes flash) {
+        NoAccessException.requireVhostAccess(frame.user(), in);
+        boolean isExchange = ObjectType.EXCHANGE.word().equals(fields.get("type"));
+        String reason = fields.getOrDefault("reason", "");
+        try {
+            commands.apply(DiscardOperations.acknowledge(in, isExchange, name)
+                    .withBody(new DiscardAcknowledgement(reason.isEmpty() ? null : reason)));
+            flash.addFlashAttribute("done", "Acknowledged for " + Formats.exchange(name) + ". New losses are listed again.");
+        } catch (BrokerRefusedException e) {
+            flash.addFlashAttribute(
+                    "refused",
+                    e.status() == 404
+                            ? "There is nothing to acknowledge, or the nodes need the upgrade to release 1.4.0."
+                            : FormAction.toSentence(e.error().reason()));
+        }
+        return "discards".equals(fields.get("from")) ? "redirect:/discards" : "redirect:/";
     }
 }

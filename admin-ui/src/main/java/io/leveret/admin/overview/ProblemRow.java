@@ -57,6 +57,19 @@ public record ProblemRow(Problem problem, PageFrame frame, Instant now) {
         return problem.count() == 1 && problem.objects().size() == 1;
     }
 
+    /** Whether several objects differ only in their names, so that their evidence need not be repeated. */
+    public boolean isUniform() {
+        List<Item> items = items();
+        return items.size() > 1
+                && !frame.isWithVhosts()
+                && items.stream()
+                        .allMatch(item -> item.remedies().isEmpty()
+                                && item.object().nextStep().equals(problem.nextStep())
+                                && item.object()
+                                        .evidence()
+                                        .equals(items.get(0).object().evidence()));
+    }
+
     /** Returns the page with the evidence. */
     public String link() {
         String link = isSingle() ? items().get(0).link() : null;

@@ -70,6 +70,12 @@ public record Remedy(String label, String path, Map<String, String> fields) {
                     remedies.add(link("Review its settings", Paths.queue(vhost, name) + "#pol-h"));
                 }
             }
+            case MESSAGES_LOST, LARGE_DISCARD, RECENT_DISCARDS -> remedies.add(acknowledge(object, ""));
+            case MESSAGES_REMOVED -> {
+                if (object.reason() != null) {
+                    remedies.add(acknowledge(object, object.reason()));
+                }
+            }
             default -> {}
         }
         DiagnosisKind silence = kind.silence();
@@ -78,6 +84,15 @@ public record Remedy(String label, String path, Map<String, String> fields) {
             remedies.add(link("This is expected", Paths.silence(vhost, name, word)));
         }
         return remedies;
+    }
+
+    /** An empty reason stands for all reasons, which the evidence of an object lists. */
+    private static Remedy acknowledge(AffectedObject object, String reason) {
+        String vhost = String.valueOf(object.vhost());
+        return new Remedy(
+                "Acknowledge",
+                "/discards/acknowledge",
+                Map.of("in", vhost, "name", object.name(), "type", object.type(), "reason", reason));
     }
 
     private static Remedy link(String label, String path) {

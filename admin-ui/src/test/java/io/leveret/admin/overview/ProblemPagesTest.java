@@ -12,12 +12,14 @@ import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.PageClient;
 import io.leveret.admin.fixture.Problems;
 import io.leveret.admin.fixture.Samples;
+import io.leveret.admin.web.text.Json;
 import io.leveret.model.problem.NextStep;
 import io.leveret.model.problem.Problem;
 import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.problem.ProblemList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Tests how the overview, the header and the page of all problems show the nodes' list. */
 class ProblemPagesTest extends AdminTest {
@@ -142,12 +144,14 @@ class ProblemPagesTest extends AdminTest {
 
         assertThat(page("guest", "/")).contains(titles).contains("needs the upgrade to release 1.4.0");
 
+        ObjectNode older = ((ObjectNode) Json.toTree(Samples.alarmed(Samples.N1))).put("version", "1.3.0");
+        NODE.shows("/nodes", List.of(older, Samples.node(Samples.N2, false), Samples.node(Samples.N3, true)));
         ProblemList mixed = new ProblemList(
-                List.of(problem(ProblemKind.NODE_DOWN, 1, node(Samples.N2))), List.of(Samples.N1), 0);
+                List.of(problem(ProblemKind.NODE_DOWN, 1, node(Samples.N2))), List.of(Samples.N1, Samples.N2), 0);
         NODE.on("POST " + FakeCluster.PROBLEMS, request -> FakeNode.json(200, mixed));
         assertThat(page("guest", "/"))
                 .contains(titles)
-                .contains("rabbit1 must respond")
+                .contains("rabbit1 needs the upgrade to release 1.4.0, rabbit2 did not report.")
                 .containsOnlyOnce("data-kind=\"node_down\"");
     }
 }

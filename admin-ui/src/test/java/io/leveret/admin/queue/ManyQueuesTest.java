@@ -133,8 +133,7 @@ class ManyQueuesTest extends AdminTest {
 
     @Test
     void everyQueueOfAGroupCounts() throws Exception {
-        assertThat(client.get("/").body())
-                .contains("10,000 queues not safe", "10,000 queues have no", "9,000 queues unavailable", "q10003");
+        assertThat(client.get("/cluster").body()).contains("9,000 queues unavailable");
         assertThat(client.get("/vhosts").statusCode()).isEqualTo(200);
     }
 

@@ -54,6 +54,7 @@ class ProblemLayoutIT {
                 photograph("problems-mixed");
                 operator.opens("/problems");
                 photograph("problems-unfolded");
+                useRemedies();
             }
             assertHeaderIsOneRowWithLongNames();
 
@@ -84,7 +85,7 @@ class ProblemLayoutIT {
             fill(channel, "exports.tenant-" + i, 10 + i, Map.of());
         }
         String shovel = """
-                {"value":{"src-uri":"amqp://127.0.0.1:%d/typo","src-queue":"a","dest-uri":"amqp://","dest-queue":"b"}}""";
+                {"value":{"src-uri":"amqp://127.0.0.1:%d/typo","src-queue":"old","dest-uri":"amqp://","dest-queue":"stock.release"}}""";
         cluster.api("PUT", "/api/parameters/shovel/%2F/legacy", shovel.formatted(cluster.amqpPort(1)));
         List<String> kinds = List.of(
                 "node_down",
@@ -102,6 +103,21 @@ class ProblemLayoutIT {
             assertThat(cluster.get("/api/problems").findValuesAsString("kind")).containsAll(kinds);
         });
         kinds.forEach(kind -> operator.reads("#problems [data-kind=" + kind + "] .title", ""));
+    }
+
+    private void useRemedies() {
+        operator.opens("/");
+        operator.clicks("[data-kind=large_discard]", "Acknowledge");
+        operator.reads("[aria-label=Done]", "Acknowledged for metrics.raw");
+        operator.clicks("Recent discards");
+        operator.clicks("tr[data-reason=target_missing]", "Acknowledge");
+        operator.reads("[aria-label=Done]", "Acknowledged for quotes");
+        operator.opens("/");
+        operator.clicks("[data-kind=queue_paused]", "Resume deliveries");
+        operator.reads("main", "Deliveries have resumed");
+        operator.opens("/");
+        await().untilAsserted(() -> assertThat(operator.reads("#problems", "is down"))
+                .doesNotContain("large number", "has lost", "is paused"));
     }
 
     private static void fill(Channel channel, String queue, int count, Map<String, Object> arguments)
@@ -129,6 +145,11 @@ class ProblemLayoutIT {
 
         int button = operator.measures("header.bar > form:last-child button", "height", DESKTOP);
         assertThat(operator.measures("header.bar", "height", DESKTOP)).isLessThan(2 * button);
+
+        cluster.api("DELETE", "/api/vhosts/" + name + "x", "");
+        cluster.api("PUT", "/api/cluster-name", "{\"name\":\"shop-eu\"}");
+        operator.forgetsCookies();
+        operator.logsIn();
     }
 
     private void photograph(String name) throws IOException {

@@ -23,11 +23,18 @@ public record ProblemSummary(ProblemList list, String gap) {
         if (list.isComplete()) {
             return new ProblemSummary(list, "");
         }
-        String nodes = list.unknownNodes().stream().map(cluster::shortName).collect(Collectors.joining(", "));
+        String reasons = list.unknownNodes().stream()
+                .map(node -> cluster.shortName(node)
+                        + (isOutdated(node, cluster) ? " needs the upgrade to release 1.4.0" : " did not report"))
+                .collect(Collectors.joining(", "));
         return new ProblemSummary(
-                NodeStateProblems.addTo(list, query, cluster),
-                "The list of problems is incomplete: " + nodes
-                        + " must respond, and be upgraded to release 1.4.0 if older.");
+                NodeStateProblems.addTo(list, query, cluster), "The list of problems is incomplete: " + reasons + ".");
+    }
+
+    private static boolean isOutdated(String name, ClusterState cluster) {
+        return cluster.nodes().stream()
+                .filter(node -> node.isRunning() && node.name().equals(name))
+                .anyMatch(node -> String.valueOf(node.version()).matches("(0|1\\.[0-3])\\..*"));
     }
 
     static ProblemSummary unavailable(String reason, ProblemQuery query, ClusterState cluster) {
