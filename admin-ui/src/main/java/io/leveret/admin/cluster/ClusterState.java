@@ -83,11 +83,7 @@ public final class ClusterState {
 
     /** Whether the majority survives the loss of one more node. */
     public boolean hasSpareNode() {
-        return tolerance().hasSpareNode();
-    }
-
-    public FailureTolerance tolerance() {
-        return new FailureTolerance(nodes.size(), nodes.size() - down.size() - paused.size(), down);
+        return new FailureTolerance(nodes.size(), nodes.size() - down.size() - paused.size(), down).hasSpareNode();
     }
 
     /** Whether no node is down, paused or in alarm, and no link is broken. */

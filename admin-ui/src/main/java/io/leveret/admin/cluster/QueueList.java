@@ -22,7 +22,7 @@ import org.springframework.stereotype.Component;
 /**
  * Fetches the queue list incrementally: see docs/operating/management-ui.md. Thread-safe.
  *
- * <p>The status bar needs a summary of all queues on every refresh. It is cached for five times as long as it took to
+ * <p>The overview needs a summary of all queues on every refresh. It is cached for five times as long as it took to
  * fetch, or until this process makes a change, so that it is current on small clusters and cheap on large ones.
  */
 @Component

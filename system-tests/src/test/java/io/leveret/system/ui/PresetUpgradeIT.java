@@ -18,7 +18,9 @@ class PresetUpgradeIT {
             cluster.restartAdmin(1);
             try (Operator operator = new Operator(cluster);
                     MirroredQueues queues = new MirroredQueues(cluster)) {
-                operator.logsInFor("/policies");
+                operator.logsIn();
+                operator.reads("#problems", "needs the upgrade to release 1.4.0");
+                operator.opens("/policies");
                 operator.clicks("Add a policy");
                 operator.enters("Name", "ha-all");
                 operator.enters("Pattern", ".*");
@@ -40,6 +42,10 @@ class PresetUpgradeIT {
                 cluster.restartAdmin(3);
                 queues.assertHolds("dead-letters", MirroredQueues.MESSAGES, 2);
                 queues.assertHolds("orders", 0, 2);
+
+                operator.forgetsCookies();
+                operator.logsIn();
+                operator.reads("#problems", Cluster.name(1).split("@", 2)[0] + " needs the upgrade");
             }
         }
     }

@@ -3,10 +3,12 @@ package io.leveret.admin.web.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.FakeNode;
+import io.leveret.admin.fixture.Problems;
 import io.leveret.admin.fixture.Samples;
 import io.leveret.admin.fixture.WithoutBrowserTest;
 import io.leveret.model.api.BindingOperations;
 import io.leveret.model.api.ExchangeOperations;
+import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.view.BindingView;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -15,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -167,13 +168,10 @@ class PagesTest extends WithoutBrowserTest {
 
     @Test
     void aClusterOfTwoIsToldToAddAWitness() throws Exception {
+        Problems.show(NODE, Problems.problem(ProblemKind.NO_SPARE_NODE, 1, Problems.node("cluster")));
         logIn("guest", "pw");
-        assertThat(get("/").body()).doesNotContain("stops when either does");
-        NODE.shows("/nodes", List.of(Samples.node(Samples.N1, true), Samples.node(Samples.N2, true)));
-        Awaitility.await()
-                .untilAsserted(() -> assertThat(
-                                List.of(get("/").body(), get("/cluster").body()))
-                        .allMatch(page -> page.contains("stops when either does")));
+        assertThat(List.of(get("/").body(), get("/cluster").body()))
+                .allMatch(page -> page.contains("Add a third node or a witness"));
     }
 
     @ParameterizedTest
