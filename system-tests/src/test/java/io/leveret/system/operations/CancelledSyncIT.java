@@ -28,8 +28,8 @@ class CancelledSyncIT {
             }
             cluster.ctlOrFail(1, "set_policy", "ha", "late", "{\"ha-mode\":\"all\"}");
             await().until(() -> cluster.ctlOrFail(1, "list_queues", "slave_pids").contains(Cluster.name(2)));
-            // An alarm holds the synchronisation up.
-            cluster.ctlOrFail(2, "set_vm_memory_high_watermark", "0");
+            // An alarm on the leader's node holds the synchronisation up.
+            cluster.ctlOrFail(1, "set_vm_memory_high_watermark", "0");
             await().until(() -> cluster.ctl(1, "check_alarms").code() != 0);
 
             Path output = cluster.directory().resolve("sync.out");

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Corrupts, freezes, stalls and resets one node of three, and follows the next steps. */
+/** Corrupts, freezes, stalls and forgets one node of three, and follows the next steps. */
 class ReplicaProblemsIT {
     private static final String NODE = Cluster.name(3);
     private static final String BODY = "a body that the test finds on the disk";
@@ -90,7 +90,6 @@ class ReplicaProblemsIT {
         publish(cluster, 3, "single", 0);
         cluster.ctlOrFail(3, "stop_app");
         cluster.ctlOrFail(1, "forget_cluster_node", "--force", NODE);
-        cluster.ctlOrFail(3, "force_reset");
         cluster.ctlOrFail(3, "join_cluster", Cluster.name(1));
         cluster.ctlOrFail(3, "start_app");
 
