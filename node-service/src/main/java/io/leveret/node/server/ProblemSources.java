@@ -32,7 +32,7 @@ final class ProblemSources {
         ProblemCollector problems = broker.problems;
         addNodeSources(broker, problems);
         addFlowSources(broker, problems);
-        addRemovalSources(broker, problems);
+        problems.addClusterWide(removals(broker));
     }
 
     private static void addNodeSources(BrokerComponents broker, ProblemCollector problems) {
@@ -80,8 +80,8 @@ final class ProblemSources {
         problems.addClusterWide(new DiscardProblems(broker.discards, broker.deps.store()::image, clock));
     }
 
-    private static void addRemovalSources(BrokerComponents broker, ProblemCollector problems) {
-        problems.addClusterWide(new RemovalProblems(
-                broker.timeline::entries, broker.deps.store()::image, broker.deps.clock()::currentTimeMillis));
+    static RemovalProblems removals(BrokerComponents broker) {
+        return new RemovalProblems(
+                broker.timeline::entries, broker.deps.store()::image, broker.deps.clock()::currentTimeMillis);
     }
 }

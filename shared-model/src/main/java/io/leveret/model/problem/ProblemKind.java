@@ -253,7 +253,7 @@ public enum ProblemKind {
             .silencedAs(DiagnosisKind.DISCARDING)),
     MESSAGES_REMOVED(define(INFO, QUEUE)
             .title("{name} was purged or deleted with messages", "{count} queues were purged or deleted with messages")
-            .nextStep("Check in the timeline that this was intended. The note ends after an hour.")
+            .nextStep("If this was intended, acknowledge it. Otherwise correct the client, and publish the messages again.")
             .manual("docs/operating/timeline.md#purges-and-deletions")),
     QUEUE_NOT_MIRRORED(define(INFO, QUEUE)
             .title("Queue {name} has no mirror", "{count} queues have no mirror")

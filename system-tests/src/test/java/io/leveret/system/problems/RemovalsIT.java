@@ -218,12 +218,12 @@ class RemovalsIT {
                     .findAny()
                     .orElseThrow();
             assertThat(problem.severity()).isEqualTo("info");
-            assertThat(queue.evidence()).isEqualTo("1 message was dropped. It was deleted by guest, by AMQP.");
-            assertThat(probe.follow(queue.nextStep())).contains("Deleted queue -it's gone", "The connection was");
+            assertThat(queue.evidence()).startsWith("It was deleted by guest, by AMQP: 1 message was dropped. The connection was");
 
-            cluster.ctlOrFail(1, "delete_vhost", "redeploy");
+            probe.follow(queue.nextStep());
             probe.awaitGone(ProblemKind.MESSAGES_REMOVED, "-it's gone");
         }
+        cluster.ctlOrFail(1, "delete_vhost", "redeploy");
         assertThat(entries("redeploy")).first().isEqualTo("rmq-cli|cli|delete|1 message was dropped");
     }
 

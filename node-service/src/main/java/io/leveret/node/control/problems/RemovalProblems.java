@@ -2,6 +2,7 @@ package io.leveret.node.control.problems;
 
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.api.DiscardOperations;
 import io.leveret.model.problem.NextStep;
 import io.leveret.model.problem.ObjectType;
 import io.leveret.model.problem.ProblemKind;
@@ -10,10 +11,14 @@ import io.leveret.model.timeline.TimelineEntry;
 import io.leveret.model.timeline.TimelineEntry.Action;
 import io.leveret.model.timeline.TimelineText;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.control.http.Json;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -23,7 +28,13 @@ import java.util.function.Supplier;
  * of a session is routine, and an expiry is reported as a discard. Thread-safe.
  */
 public final class RemovalProblems implements ProblemSource {
-    static final long PERIOD_MILLIS = TimeUnit.HOURS.toMillis(1);
+    /** The reason with which an acknowledgement selects only removals, and no discards. */
+    public static final String REASON = "removed";
+
+    private static final ProblemKind KIND = ProblemKind.MESSAGES_REMOVED;
+    private static final long PERIOD_MILLIS = TimeUnit.HOURS.toMillis(1);
+    private static final String ACKNOWLEDGE_VERB =
+            Objects.requireNonNull(DiscardOperations.ACKNOWLEDGE_QUEUE.audit()).verb();
 
     private final Supplier<List<TimelineEntry>> newestFirst;
     private final Supplier<DefinitionsImage> definitions;
@@ -42,20 +53,40 @@ public final class RemovalProblems implements ProblemSource {
 
     @Override
     public List<Finding> find() {
-        long start = currentTimeMillis.getAsLong() - PERIOD_MILLIS;
         DefinitionsImage image = definitions.get();
-        Map<Subject, List<TimelineEntry>> removals = new HashMap<>();
-        for (TimelineEntry entry : newestFirst.get()) {
-            Action action = entry.action();
-            if (entry.time() >= start && isRequestedRemoval(entry) && image.vhost(new VhostName(action.vhost())) != null) {
-                removals.computeIfAbsent(
-                                new Subject(action.kind(), action.vhost(), action.name()), key -> new ArrayList<>())
-                        .add(entry);
-            }
-        }
-        return removals.entrySet().stream()
+        return recentRemovals().entrySet().stream()
+                .filter(removal -> image.vhost(new VhostName(removal.getKey().vhost())) != null)
                 .map(removal -> toFinding(removal.getKey(), removal.getValue(), image))
                 .toList();
+    }
+
+    /** Whether the object has removals to acknowledge. The request's own timeline entry then ends its finding. */
+    public boolean includes(VhostName vhost, String name, boolean isExchange) {
+        return recentRemovals().containsKey(new Subject(isExchange ? "exchange" : "queue", vhost.value(), name));
+    }
+
+    /** Returns the unacknowledged entries of each object, newest first. */
+    private Map<Subject, List<TimelineEntry>> recentRemovals() {
+        long start = currentTimeMillis.getAsLong() - PERIOD_MILLIS;
+        Map<Subject, List<TimelineEntry>> removals = new HashMap<>();
+        Set<Subject> acknowledged = new HashSet<>();
+        for (TimelineEntry entry : newestFirst.get()) {
+            Action action = entry.action();
+            Subject subject = new Subject(action.kind(), action.vhost(), action.name());
+            if (isAcknowledgement(entry)) {
+                acknowledged.add(subject);
+            } else if (entry.time() >= start && isRequestedRemoval(entry) && !acknowledged.contains(subject)) {
+                removals.computeIfAbsent(subject, key -> new ArrayList<>()).add(entry);
+            }
+        }
+        return removals;
+    }
+
+    private static boolean isAcknowledgement(TimelineEntry entry) {
+        String body = entry.result().after();
+        return body != null
+                && entry.action().verb().equals(ACKNOWLEDGE_VERB)
+                && Json.MAPPER.readTree(body).path("reason").asString(REASON).equals(REASON);
     }
 
     private static boolean isRequestedRemoval(TimelineEntry entry) {
@@ -70,15 +101,27 @@ public final class RemovalProblems implements ProblemSource {
                 .flatMap(entry -> DroppedMessages.of(entry).stream())
                 .reduce(DroppedMessages.NONE, DroppedMessages::plus);
         TimelineEntry latest = entries.get(0);
-        String evidence = total.text() + (entries.size() > 1 ? " It was last " : " It was ")
+        String evidence = (entries.size() > 1 ? total.text() + " It was last " : "It was ")
                 + (latest.action().verb().equals(DroppedMessages.PURGE) ? "purged by " : "deleted by ")
-                + TimelineText.author(latest) + ".";
-        boolean exists =
-                subject.kind().equals("queue") && image.queue(QueueName.of(subject.vhost(), subject.name())) != null;
-        ProblemKind kind = ProblemKind.MESSAGES_REMOVED;
-        return Finding.of(kind, exists ? ObjectType.QUEUE : ObjectType.DELETED_QUEUE, subject.vhost(), subject.name(), evidence)
+                + TimelineText.author(latest) + ": " + latest.result().reason();
+        List<String> options = new ArrayList<>(List.of("--reason", REASON));
+        ObjectType type;
+        if (subject.kind().equals("exchange")) {
+            type = ObjectType.EXCHANGE;
+            options.add("--exchange");
+        } else {
+            boolean exists = image.queue(QueueName.of(subject.vhost(), subject.name())) != null;
+            type = exists ? ObjectType.QUEUE : ObjectType.DELETED_QUEUE;
+        }
+        return Finding.of(KIND, type, subject.vhost(), subject.name(), evidence)
+                .reason(REASON)
                 .since(entries.get(entries.size() - 1).time())
                 .weight(total.count())
-                .nextStep(NextStep.run(kind.nextStep(), "timeline", "-p", subject.vhost(), "--name=" + subject.name()));
+                .nextStep(NextStep.runOn(
+                        KIND.nextStep(),
+                        subject.vhost(),
+                        subject.name(),
+                        "acknowledge_discards",
+                        options.toArray(String[]::new)));
     }
 }

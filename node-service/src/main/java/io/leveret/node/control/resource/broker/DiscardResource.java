@@ -14,6 +14,7 @@ import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
 import io.leveret.node.control.http.HandlerResponse;
 import io.leveret.node.control.http.Routes;
+import io.leveret.node.control.problems.RemovalProblems;
 import io.leveret.node.control.resource.ResourceContext;
 import java.util.List;
 import java.util.function.Supplier;
@@ -21,15 +22,20 @@ import java.util.stream.Stream;
 
 /** Routes that acknowledge recent discards, and receive those of other nodes. Neither needs a majority. */
 public final class DiscardResource {
-    private static final List<String> REASONS = Stream.of(MessageOutcome.values())
-            .filter(outcome -> outcome.category() != MessageOutcome.Category.REMOVED)
-            .map(MessageOutcome::word)
+    private static final List<String> REASONS = Stream.concat(
+                    Stream.of(MessageOutcome.values())
+                            .filter(outcome -> outcome.category() != MessageOutcome.Category.REMOVED)
+                            .map(MessageOutcome::word),
+                    Stream.of(RemovalProblems.REASON))
             .toList();
 
     private final ResourceContext resources;
     private final Supplier<DiscardReplicator> replicator;
+    private final Supplier<RemovalProblems> removals;
 
-    public DiscardResource(ResourceContext resources, Supplier<DiscardReplicator> replicator) {
+    public DiscardResource(
+            ResourceContext resources, Supplier<DiscardReplicator> replicator, Supplier<RemovalProblems> removals) {
+        this.removals = removals;
         this.resources = resources;
         this.replicator = replicator;
     }
@@ -64,7 +70,9 @@ public final class DiscardResource {
                         && key.name().equals(name)
                         && (key.type() == DiscardKey.Type.EXCHANGE) == isExchange
                         && (reason == null || key.reason().word().equals(reason)));
-        if (!hasMatch) {
+        boolean hasRemoval = (reason == null || reason.equals(RemovalProblems.REASON))
+                && removals.get().includes(vhost, name, isExchange);
+        if (!hasMatch && !hasRemoval) {
             throw new ControlApiException(
                     404,
                     "not_found",
