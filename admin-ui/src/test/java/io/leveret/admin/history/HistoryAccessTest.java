@@ -45,15 +45,15 @@ class HistoryAccessTest extends AdminTest {
                 .contains(
                         "shovel parameter moving",
                         "amqp://u:(not stored)@elsewhere",
-                        "permission mgt",
-                        "definitions all")
+                        "permissions of user mgt",
+                        "Imported definitions")
                 .doesNotContain("secret");
         assertThat(history("pol"))
                 .contains("shovel parameter moving", "policy new")
-                .doesNotContain("secret", "permission mgt", "definitions all");
+                .doesNotContain("secret", "permissions of user mgt", "Imported definitions");
         assertThat(history("mgt"))
                 .contains("policy new")
-                .doesNotContain("elsewhere", "shovel parameter", "permission mgt", "definitions all");
+                .doesNotContain("elsewhere", "shovel parameter", "permissions of user mgt", "Imported definitions");
     }
 
     @Test

@@ -94,7 +94,7 @@ class ArchiveIT {
             assertThat(machine.shell("cd readme; export " + SETTINGS + "\n" + commands))
                     .containsSubsequence("rabbit1 is ready", "preparing", "Leveret runs")
                     .containsPattern("(?s)ha.first\t<rabbit1@.*ha.first\t<rabbit[23]@")
-                    .contains("failover from rabbit1@localhost: 1 queue promoted");
+                    .contains("Queues lost their leader on node rabbit1@localhost: 1 queue promoted");
         } finally {
             machine.shell("readme/bin/leveret down");
         }
