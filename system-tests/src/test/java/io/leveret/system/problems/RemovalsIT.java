@@ -87,6 +87,24 @@ class RemovalsIT {
     }
 
     @Test
+    void theCountOfAQueueWithoutALeaderIsUnknown() throws Exception {
+        try (Connection connection = cluster.connect(3)) {
+            connection.createChannel().queueDeclare("down", true, false, false, null);
+        }
+        publish("", "down", 1);
+        cluster.stop(3);
+        try {
+            script.queueDelete("down");
+
+            awaitEntries(
+                    "down", "guest|amqp|delete|The number of dropped messages is unknown, because no leader responded");
+        } finally {
+            cluster.restart(3);
+            cluster.awaitUsable(3);
+        }
+    }
+
+    @Test
     void temporaryQueuesAndDeletionsThatDropNothingStayOut() throws Exception {
         List<String> temporary = List.of(
                 script.queueDeclare("quiet.exclusive", false, true, false, null).getQueue(),

@@ -405,8 +405,9 @@ class UpgradeIT {
             channel.txCommit();
             assertThat(channel.queueDelete("retries").getMessageCount()).isOne();
         }
-        // The old node stores and lists the entry, although it does not know its topic.
-        await().untilAsserted(() -> assertThat(cluster.ctl(3, "timeline", "--name", "retries").out())
+        // An old node that has a timeline stores and lists the entry, although it does not know its topic.
+        int reader = cluster.ctl(3, "timeline").err().contains("needs Leveret 1.1.0") ? 1 : 3;
+        await().untilAsserted(() -> assertThat(cluster.ctl(reader, "timeline", "--name", "retries").out())
                 .contains("amqp", "1 message was dropped."));
     }
 
