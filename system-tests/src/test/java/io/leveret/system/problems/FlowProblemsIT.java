@@ -40,7 +40,7 @@ class FlowProblemsIT {
     static void start() throws Exception {
         cluster = Cluster.start("flow-problems", 3);
         cluster.policy(
-                "quick", "^(?!large)", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\",\"diagnosis-period\":3000}");
+                "quick", "^(?!large|unmirrored)", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\",\"diagnosis-period\":3000}");
         probe = new ProblemProbe(cluster, 3);
         connection = cluster.connect(2);
         channel = connection.createChannel();
@@ -147,20 +147,38 @@ class FlowProblemsIT {
     @Test
     void pastLossesEndWhenTheyAreAcknowledged() throws Exception {
         fill("orphaned", 4, Map.of(TTL, 0, DLX, "absent"));
-        fill("large", 100_000, Map.of());
+        fill("large", 10_000, Map.of());
         cluster.ctlOrFail(1, "set_silence", "large", "discarding:maxlen");
         cluster.policy("unused", "^large$", "{\"expires\":1000}");
 
         AffectedObject large = see(ProblemKind.LARGE_DISCARD, "large");
         assertThat(large.type()).isEqualTo("deleted_queue");
         assertThat(large.severity()).isEqualTo("critical");
-        assertThat(large.evidence()).contains("100,000 messages", "expires = 1000 in policy 'unused'");
+        assertThat(large.evidence()).contains("10,000 messages", "expires = 1000 in policy 'unused'");
         probe.follow(large.nextStep());
 
         AffectedObject orphaned = see(ProblemKind.MESSAGES_LOST, "orphaned");
         assertThat(orphaned.evidence()).contains("4 messages", "x-dead-letter-exchange = absent");
         probe.follow(orphaned.nextStep());
         awaitGone(ProblemKind.LARGE_DISCARD, ProblemKind.MESSAGES_LOST);
+    }
+
+    @Test
+    void aQueueThatIsLostWithItsNodeIsCritical() throws Exception {
+        try (Connection owner = cluster.connect(3)) {
+            Channel declarer = owner.createChannel();
+            declarer.queueDeclare("unmirrored", false, false, false, Map.of());
+            publish(declarer, "", "unmirrored", 5);
+            await().until(() -> declarer.messageCount("unmirrored") == 5);
+        }
+        cluster.ctlOrFail(3, "stop_app");
+        cluster.ctlOrFail(3, "start_app");
+        cluster.awaitUsable(3);
+
+        AffectedObject lost = see(ProblemKind.MESSAGES_LOST, "unmirrored");
+        assertThat(lost.severity()).isEqualTo("critical");
+        probe.follow(lost.nextStep());
+        awaitGone(ProblemKind.MESSAGES_LOST);
     }
 
     @Test
@@ -183,9 +201,9 @@ class FlowProblemsIT {
                         .html())
                 .contains("“Discarding: expired” is silenced for prices");
         awaitGone(ProblemKind.DISCARDING);
-        assertThat(browser.get("/silences?in=%2F&name=prices&kind=discarding").html())
-                .contains("<option value=\"discarding:rejected\">")
-                .doesNotContain("value=\"discarding\"");
+        ConsoleSession.Page withoutReason = browser.get("/silences?in=%2F&name=prices&kind=discarding");
+        assertThat(withoutReason.html()).contains("<option value=\"discarding:rejected\">");
+        assertThat(withoutReason.hiddenFields("/silences", "Silence it")).doesNotContainKey("kind");
 
         Channel rejecting = connection.createChannel();
         rejecting.basicConsume(

@@ -29,7 +29,7 @@ public record DiscardTotal(
         boolean isTemporary,
         @Nullable DiscardCause cause,
         @Nullable String target) {
-    public static final long BURST_MILLIS = 300_000;
+    public static final long BURST_MILLIS = 20_000;
 
     /** Whether some of the discards are neither acknowledged nor silenced. */
     public boolean isListed(Expectations expectations) {

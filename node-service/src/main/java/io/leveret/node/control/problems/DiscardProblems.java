@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage> definitions, NodeClock clock)
         implements ProblemSource {
     /** A large loss has this many discards within {@link DiscardTotal#BURST_MILLIS}. A million per hour have fewer. */
-    static final long MIN_LARGE_BURST = 100_000;
+    static final long MIN_LARGE_BURST = 10_000;
 
     private static final Comparator<Rated> WORST_FIRST = Comparator.comparing(Rated::severity)
             .thenComparing(Rated::kind)
