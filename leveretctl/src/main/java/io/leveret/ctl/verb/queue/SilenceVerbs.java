@@ -22,6 +22,7 @@ import tools.jackson.databind.node.StringNode;
 /** Commands that list, set and end the silences of diagnoses. */
 public final class SilenceVerbs {
     private static final List<String> DEFAULT_COLUMNS = List.of("vhost", "name", "kind", "until", "note");
+    private static final List<String> TERMINAL_COLUMNS = List.of("vhost", "name", "kind", "reason", "until", "note");
     private static final Set<String> COLUMNS =
             Set.of("vhost", "type", "name", "kind", "reason", "since", "until", "note");
 
@@ -88,7 +89,8 @@ public final class SilenceVerbs {
     }
 
     private static void list(Invocation call) {
-        List<String> columns = Listing.requestedColumns(call, DEFAULT_COLUMNS, COLUMNS);
+        List<String> columns =
+                Listing.requestedColumns(call, call.isTerminal() ? TERMINAL_COLUMNS : DEFAULT_COLUMNS, COLUMNS);
         JsonNode silences = fetch(call, call.has("vhost"));
         call.printInfo("Listing silences for " + (call.has("vhost") ? "vhost " + call.vhost() : "all vhosts") + " ...");
         Listing listing = new Listing(call, columns);

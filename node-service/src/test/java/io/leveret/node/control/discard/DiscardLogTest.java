@@ -7,6 +7,7 @@ import io.leveret.model.QueueName;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.discard.DiscardPage;
+import io.leveret.node.broker.discard.DiscardTotal;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -83,8 +84,8 @@ class DiscardLogTest {
         exchangePages();
         assertThat(a.onlyTotal().unacknowledged()).isEqualTo(3);
 
-        for (int minute = 0; minute < 50; minute++) {
-            advance(MINUTE);
+        for (int round = 0; round < 50; round++) {
+            advance(DiscardTotal.BURST_MILLIS / 5);
             a.discard("orders", 100);
         }
         exchangePages();
@@ -96,7 +97,7 @@ class DiscardLogTest {
     void aBurstIsNeitherSplitNorForgotten() {
         for (int round = 0; round < 15; round++) {
             a.discard("orders", 100);
-            advance(10_000);
+            advance(DiscardTotal.BURST_MILLIS / 30);
         }
         advance(30 * MINUTE);
         a.discard("orders", 1);
