@@ -47,6 +47,7 @@ class PermissionMatrixTest {
     private static final Set<String> DECIDED_BY_TAGS = Set.of(
             "connections",
             "queue-list", // only reads
+            "problem-list", // only reads
             "users",
             "user-limits",
             "permissions",

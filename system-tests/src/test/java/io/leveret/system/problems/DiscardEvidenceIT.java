@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.ConsoleSession;
@@ -24,6 +25,7 @@ import tools.jackson.databind.JsonNode;
 class DiscardEvidenceIT {
     private static final String ORDERS = "queue orders maxlen";
     private static final String UNROUTABLE = "exchange amq.direct unroutable";
+    private static final String IN_OTHER_VHOST = "exchange amq.fanout unroutable";
 
     private final Map<String, Long> expected = new TreeMap<>();
     private Cluster cluster;
@@ -40,6 +42,7 @@ class DiscardEvidenceIT {
         cluster = Cluster.start("discard-evidence", 3);
         declareOrders();
         discard(1, 30);
+        discardInOtherVhost();
         try (Connection connection = cluster.connect(1)) {
             Channel channel = connection.createChannel();
             channel.queueDeclare("unused", true, false, false, Map.of("x-expires", 2_000));
@@ -67,13 +70,17 @@ class DiscardEvidenceIT {
         acknowledge();
         restartWithoutTheFirstNode();
 
-        Files.writeString(cluster.data(1).resolve("metadata/discards"), "corrupt");
+        // The first node still has the former vhost's discards on its disk.
+        cluster.ctlOrFail(2, "delete_vhost", "shop");
+        cluster.ctlOrFail(2, "add_vhost", "shop");
+        expected.remove(IN_OTHER_VHOST);
         cluster.restart(1);
         awaitExpected(1, 2, 3);
 
         for (int node = 1; node <= 3; node++) {
             cluster.kill(node);
         }
+        Files.writeString(cluster.data(3).resolve("metadata/discards"), "corrupt");
         cluster.startTheDead();
         awaitExpected(1, 2, 3);
         awaitSamples(1);
@@ -136,6 +143,19 @@ class DiscardEvidenceIT {
         }
         expected.merge(ORDERS, (long) count, Long::sum);
         expected.merge(UNROUTABLE, (long) count, Long::sum);
+    }
+
+    private void discardInOtherVhost() throws Exception {
+        cluster.api("PUT", "/api/vhosts/shop", "{}");
+        cluster.ctlOrFail(1, "set_permissions", "-p", "shop", "guest", ".*", ".*", ".*");
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setHost(cluster.host(1));
+        factory.setPort(cluster.amqpPort(1));
+        factory.setVirtualHost("shop");
+        try (Connection connection = factory.newConnection()) {
+            publish(connection.createChannel(), "amq.fanout", "", 3);
+        }
+        expected.put(IN_OTHER_VHOST, 3L);
     }
 
     private static void publish(Channel channel, String exchange, String key, int count) throws Exception {
