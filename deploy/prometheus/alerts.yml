@@ -91,8 +91,8 @@ groups:
             Find the queue that grows. Add consumers, enlarge the volume, or give it a policy with inherit,
             max-length-bytes and overflow reject-publish.
 
-      # The remaining rules are generated from ProblemKind: see CONTRIBUTING.md. Each reads the list of problems, so that
-      # silences apply. Its other metrics add labels, or stand in on a node that has no list.
+      # The remaining rules are generated from ProblemKind: see CONTRIBUTING.md. Each reads the list of problems.
+      # Its other metrics keep the condition and labels of release 1.3.0, or stand in on a node that has no list.
 
       - alert: LeveretNoMajority
         expr: >-
@@ -107,8 +107,8 @@ groups:
 
       - alert: LeveretNodeDown
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="node_down"}) > 0
-          or on (namespace, job) max by (namespace, job) (leveret_cluster_nodes - leveret_cluster_nodes_up) > 0
+          max by (namespace, job) (leveret_cluster_nodes - leveret_cluster_nodes_up) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="node_down"}) > 0
         for: 5m
         labels: {severity: warning, problem: node_down}
         annotations:
@@ -120,7 +120,7 @@ groups:
       - alert: LeveretDiskHanging
         expr: >-
           leveret_disk_hanging == 1
-          or on (job, instance) max without (kind, severity) (leveret_problems{kind="disk_hanging"}) > 0
+          or on (job, instance) max without (kind, severity, cause) (leveret_problems{kind="disk_hanging"}) > 0
         for: 0m
         labels: {severity: critical, problem: disk_hanging}
         annotations:
@@ -132,11 +132,11 @@ groups:
       - alert: LeveretNodePaused
         expr: >-
           leveret_node_paused == 1
-          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="node_paused"}) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="node_paused"}) > 0
         for: 30s
         labels: {severity: critical, problem: node_paused}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} nodes have no majority and are paused"
+          summary: "{{ if $labels.instance }}{{ $labels.instance }} has no majority and refuses clients{{ else }}{{ $labels.job }}: {{ $value }} nodes have no majority and are paused{{ end }}"
           description: >-
             Repair the network to the other nodes. The node then resumes by itself.
             "leveretctl problems" has the evidence. See docs/operating/partitions.md.
@@ -155,7 +155,7 @@ groups:
       - alert: LeveretMemoryAlarm
         expr: >-
           rabbitmq_alarms_memory_used_watermark == 1
-          or on (job, instance) max without (kind, severity) (leveret_problems{kind="memory_alarm"}) > 0
+          or on (job, instance) max without (kind, severity, cause) (leveret_problems{kind="memory_alarm"}) > 0
         for: 1m
         labels: {severity: critical, problem: memory_alarm}
         annotations:
@@ -167,7 +167,7 @@ groups:
       - alert: LeveretDiskAlarm
         expr: >-
           rabbitmq_alarms_free_disk_space_watermark == 1
-          or on (job, instance) max without (kind, severity) (leveret_problems{kind="disk_alarm"}) > 0
+          or on (job, instance) max without (kind, severity, cause) (leveret_problems{kind="disk_alarm"}) > 0
         for: 0m
         labels: {severity: critical, problem: disk_alarm}
         annotations:
@@ -179,7 +179,7 @@ groups:
       - alert: LeveretAuthBackendDown
         expr: >-
           leveret_auth_backend_up == 0
-          or on (job, instance) max without (kind, severity) (leveret_problems{kind="auth_backend_down"}) > 0
+          or on (job, instance) max without (kind, severity, cause) (leveret_problems{kind="auth_backend_down"}) > 0
         for: 2m
         labels: {severity: critical, problem: auth_backend_down}
         annotations:
@@ -190,7 +190,7 @@ groups:
 
       - alert: LeveretCertificateExpiring
         expr: >-
-          max without (kind, severity) (leveret_problems{kind="certificate_expiring",severity!="info"}) > 0
+          max without (kind, severity, cause) (leveret_problems{kind="certificate_expiring",severity!="info"}) > 0
         for: 0m
         labels: {severity: warning, problem: certificate_expiring}
         annotations:
@@ -201,7 +201,7 @@ groups:
 
       - alert: LeveretCertificateExpiring
         expr: >-
-          max without (kind, severity) (leveret_problems{kind="certificate_expiring",severity="critical"}) > 0
+          max without (kind, severity, cause) (leveret_problems{kind="certificate_expiring",severity="critical"}) > 0
         for: 0m
         labels: {severity: critical, problem: certificate_expiring}
         annotations:
@@ -213,7 +213,7 @@ groups:
       - alert: LeveretSocketsRunningOut
         expr: >-
           rabbitmq_process_open_tcp_sockets / rabbitmq_process_max_tcp_sockets > 0.8
-          or on (job, instance) max without (kind, severity) (leveret_problems{kind="sockets_running_out"}) > 0
+          or on (job, instance) max without (kind, severity, cause) (leveret_problems{kind="sockets_running_out"}) > 0
         for: 5m
         labels: {severity: warning, problem: sockets_running_out}
         annotations:
@@ -235,8 +235,8 @@ groups:
 
       - alert: LeveretQueuesLeaderless
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_down",cause!="no_majority"}) > 0
-          or on (namespace, job) max by (namespace, job) (leveret_cluster_queues_leaderless) > 0
+          max by (namespace, job) (leveret_cluster_queues_leaderless) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="queue_down",cause!="no_majority"}) > 0
         for: 1m
         labels: {severity: critical, problem: queue_down}
         annotations:
@@ -258,20 +258,20 @@ groups:
 
       - alert: LeveretCommitsStalled
         expr: >-
-          count without () (leveret_queue_commit_stall_seconds > 15)
-          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="commits_stalled",cause!="no_majority"}) > 0
+          leveret_queue_commit_stall_seconds > 15
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="commits_stalled",cause!="no_majority"}) > 0
         for: 30s
         labels: {severity: critical, problem: commits_stalled}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} queues confirm nothing"
+          summary: "{{ if $labels.instance }}A queue on {{ $labels.instance }} confirms nothing{{ else }}{{ $labels.job }}: {{ $value }} queues confirm nothing{{ end }}"
           description: >-
             Check that most nodes run, reach each other, and can write to their disks.
             "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#confirms-are-slow.
 
       - alert: LeveretQueuesIncomplete
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_incomplete",cause!="no_majority"}) > 0
-          or on (namespace, job) max by (namespace, job) (leveret_cluster_queues_incomplete) > 0
+          max by (namespace, job) (leveret_cluster_queues_incomplete) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="queue_incomplete",cause!="no_majority"}) > 0
         for: 1m
         labels: {severity: critical, problem: queue_incomplete}
         annotations:
@@ -283,11 +283,11 @@ groups:
       - alert: LeveretReplicasFaulty
         expr: >-
           leveret_replicas_faulty > 0
-          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="replica_faulty",cause!="no_majority"}) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="replica_faulty",cause!="no_majority"}) > 0
         for: 2m
         labels: {severity: critical, problem: replica_faulty}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} queues have a faulty replica"
+          summary: "{{ if $labels.instance }}{{ $value }} replicas on {{ $labels.instance }} are broken or have lost messages{{ else }}{{ $labels.job }}: {{ $value }} queues have a faulty replica{{ end }}"
           description: >-
             Check the disk of the replica's node, and read the cause in its log.
             "leveretctl problems" has the evidence. See docs/operating/alarms.md#queue-faults-and-disk-corruption.
@@ -305,12 +305,12 @@ groups:
 
       - alert: LeveretMirrorsOutOfSync
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="mirrors_not_synchronised",cause!="no_majority"}) > 0
-          or on (namespace, job) leveret_queue_mirrors - leveret_queue_mirrors_in_sync > 0
+          leveret_queue_mirrors - leveret_queue_mirrors_in_sync > 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="mirrors_not_synchronised",cause!="no_majority"}) > 0
         for: 30m
         labels: {severity: warning, problem: mirrors_not_synchronised}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} queues have mirrors that are not synchronised"
+          summary: "{{ if $labels.instance }}{{ $value }} mirrors of queues on {{ $labels.instance }} are not in sync{{ else }}{{ $labels.job }}: {{ $value }} queues have mirrors that are not synchronised{{ end }}"
           description: >-
             Synchronise them, or set ha-sync-mode to automatic.
             "leveretctl problems" has the evidence. See docs/operating/mirroring.md#synchronisation.
@@ -318,20 +318,9 @@ groups:
       - alert: LeveretMessagesSetAside
         expr: >-
           leveret_messages_set_aside > 0
-          or on (job, instance) max without (kind, severity) (leveret_problems{kind="messages_set_aside",severity!="info"}) > 0
+          or on (job, instance) max without (kind, severity, cause) (leveret_problems{kind="messages_set_aside",severity!="info"}) > 0
         for: 5m
         labels: {severity: warning, problem: messages_set_aside}
-        annotations:
-          summary: "{{ $labels.instance }} has set messages aside"
-          description: >-
-            Restore or discard them.
-            "leveretctl problems" has the evidence. See docs/operating/recovery.md#set-aside-messages.
-
-      - alert: LeveretMessagesSetAside
-        expr: >-
-          max without (kind, severity) (leveret_problems{kind="messages_set_aside",severity="critical"}) > 0
-        for: 5m
-        labels: {severity: critical, problem: messages_set_aside}
         annotations:
           summary: "{{ $labels.instance }} has set messages aside"
           description: >-
@@ -478,27 +467,27 @@ groups:
 
       - alert: LeveretMessagesDiscarded
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="discarding"}) > 0
-          or on (namespace, job) count without () (rate(leveret_messages_discarded_total{reason!~"unroutable|queue_auto_deleted"}[5m]) > 0 unless on (job, instance) leveret_problems_unknown_nodes)
+          rate(leveret_messages_discarded_total{reason!~"unroutable|queue_auto_deleted"}[5m]) > 0 unless on (job, instance, reason) leveret_cluster_objects_discarding == 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="discarding"}) > 0
         for: 15m
         labels: {severity: warning, problem: discarding}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} queues keep discarding messages"
+          summary: "{{ if $labels.instance }}Queues on {{ $labels.instance }} keep discarding messages ({{ $labels.reason }}){{ else }}{{ $labels.job }}: {{ $value }} queues keep discarding messages{{ end }}"
           description: >-
             Add or fix consumers, change the named setting, or keep the messages in a dead-letter queue.
-            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
+            "leveretctl problems --severity info" and /metrics/detailed?family=outcome_metrics have the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
 
       - alert: LeveretUnroutableDropped
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="unroutable"}) > 0
-          or on (namespace, job) count without () (rate(rabbitmq_global_messages_unroutable_dropped_total{protocol!~"mqtt.*"}[5m]) > 0 unless on (job, instance) leveret_problems_unknown_nodes)
+          rate(rabbitmq_global_messages_unroutable_dropped_total{protocol!~"mqtt.*"}[5m]) > 0 unless on (job, instance) leveret_cluster_objects_discarding{reason="unroutable"} == 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="unroutable"}) > 0
         for: 15m
         labels: {severity: warning, problem: unroutable}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} exchanges keep dropping unroutable messages"
+          summary: "{{ if $labels.instance }}Clients of {{ $labels.instance }} publish messages that reach no queue{{ else }}{{ $labels.job }}: {{ $value }} exchanges keep dropping unroutable messages{{ end }}"
           description: >-
             Look up the dropped routing keys, and add the missing binding or correct the publisher.
-            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
+            "leveretctl problems --severity info" and /metrics/detailed?family=outcome_metrics have the evidence. See docs/operating/troubleshooting.md#messages-are-discarded.
 
       - alert: LeveretQueuesFull
         expr: >-
@@ -513,48 +502,48 @@ groups:
 
       - alert: LeveretQueuesPaused
         expr: >-
-          max by (namespace, job, cause) (leveret_problems{kind="queue_paused"}) > 0
-          or on (namespace, job) sum by (namespace, job) (leveret_queue_paused unless on (job, instance) leveret_problems_unknown_nodes) > 0
+          sum by (namespace, job) (leveret_queue_paused) > 0 unless on (namespace, job) leveret_cluster_queues_paused == 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="queue_paused"}) > 0
         for: 60m
         labels: {severity: warning, problem: queue_paused}
         annotations:
           summary: "{{ $labels.job }}: {{ $value }} queues are paused"
           description: >-
             Resume the deliveries, or pause them again with an end time.
-            "leveretctl problems" has the evidence. See docs/operating/troubleshooting.md#messages-are-not-flowing.
+            "leveretctl list_queues name state" names the queues. See docs/operating/troubleshooting.md#messages-are-not-flowing.
 
       - alert: LeveretReplicationLinkDown
         expr: >-
           leveret_standby_link_down == 1
-          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="passive_link_down"}) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="passive_link_down"}) > 0
         for: 2m
         labels: {severity: critical, problem: passive_link_down}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} passive vhosts do not replicate"
+          summary: "{{ if $labels.instance }}The passive vhost {{ $labels.vhost }} of {{ $labels.job }} does not replicate{{ else }}{{ $labels.job }}: {{ $value }} passive vhosts do not replicate{{ end }}"
           description: >-
             Repair the connection to the active cluster. If that cluster is lost, promote this one.
             "leveretctl problems" has the evidence. See docs/operating/active-passive.md#monitor-the-lag.
 
       - alert: LeveretReplicationLag
         expr: >-
-          count without () (leveret_standby_lag_seconds > 30)
-          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="passive_lag"}) > 0
+          leveret_standby_lag_seconds > 30
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="passive_lag"}) > 0
         for: 5m
         labels: {severity: warning, problem: passive_lag}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} passive vhosts lag"
+          summary: "{{ if $labels.instance }}The passive vhost {{ $labels.vhost }} of {{ $labels.job }} lags by {{ $value }} seconds{{ else }}{{ $labels.job }}: {{ $value }} passive vhosts lag{{ end }}"
           description: >-
             Check the network to the active cluster, and this cluster's disks and alarms.
             "leveretctl problems" has the evidence. See docs/operating/active-passive.md#monitor-the-lag.
 
       - alert: LeveretCopyNotComplete
         expr: >-
-          count without () (leveret_standby_complete == 0)
-          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="passive_incomplete"}) > 0
+          leveret_standby_complete == 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="passive_incomplete"}) > 0
         for: 30m
         labels: {severity: warning, problem: passive_incomplete}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} passive vhosts still lack the backlog"
+          summary: "{{ if $labels.instance }}The passive vhost {{ $labels.vhost }} of {{ $labels.job }} still lacks the backlog{{ else }}{{ $labels.job }}: {{ $value }} passive vhosts still lack the backlog{{ end }}"
           description: >-
             Wait while the number of waiting messages falls. Otherwise check this cluster's disks and alarms.
             "leveretctl problems" has the evidence. See docs/operating/active-passive.md#monitor-the-lag.
@@ -573,11 +562,11 @@ groups:
       - alert: LeveretBridgeDown
         expr: >-
           (leveret_bridges_down > 0 or leveret_cluster_bridges_invalid > 0)
-          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="bridge_down"}) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="bridge_down"}) > 0
         for: 5m
         labels: {severity: warning, problem: bridge_down}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} shovels or federation links are down"
+          summary: "{{ if $labels.instance }}{{ $value }} shovels, federation links or migration bridges are down on {{ $labels.instance }}{{ else }}{{ $labels.job }}: {{ $value }} shovels or federation links are down{{ end }}"
           description: >-
             Correct the definition, or start the other broker. Messages wait at the source.
             "leveretctl problems" has the evidence. See docs/operating/shovels.md#status.
@@ -585,11 +574,11 @@ groups:
       - alert: LeveretBridgeBlocked
         expr: >-
           leveret_bridges_blocked > 0
-          or on (namespace, job) max by (namespace, job, cause) (leveret_problems{kind="bridge_blocked"}) > 0
+          or on (namespace, job) max by (namespace, job) (leveret_problems{kind="bridge_blocked"}) > 0
         for: 10m
         labels: {severity: warning, problem: bridge_blocked}
         annotations:
-          summary: "{{ $labels.job }}: {{ $value }} shovels or federation links cannot deliver"
+          summary: "{{ if $labels.instance }}{{ $value }} bridges of kind {{ $labels.kind }} on {{ $labels.instance }} cannot deliver{{ else }}{{ $labels.job }}: {{ $value }} shovels or federation links cannot deliver{{ end }}"
           description: >-
             Make room at the destination, or end its alarm.
             "leveretctl problems" has the evidence. See docs/operating/shovels.md#refused-messages.

@@ -140,6 +140,10 @@ tests:
       - {series: 'leveret_messages_discarded_total{job="mq",instance="a",reason="queue_lost"}', values: 0x65 9x4}
       - {series: 'rabbitmq_global_messages_unroutable_dropped_total{job="mq",instance="a"}', values: 0+5x70}
       - {series: 'leveret_queue_paused{job="mq",instance="a"}', values: 1x70}
+      - {series: 'leveret_cluster_queues_paused{job="mq",instance="a"}', values: 0x70}
+      - {series: 'leveret_cluster_objects_discarding{job="mq",instance="a",reason="expired"}', values: 0x70}
+      - {series: 'leveret_cluster_objects_discarding{job="mq",instance="a",reason="queue_lost"}', values: 0x70}
+      - {series: 'leveret_cluster_objects_discarding{job="mq",instance="a",reason="unroutable"}', values: 0x70}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 70m, exp_samples: []}
   - name: during an upgrade, the diagnoses and discards of an older node fire, and the gap is reported
@@ -161,7 +165,7 @@ tests:
           - {labels: '{alertname="LeveretDeadLettersBlocked"}', value: 1}
           - {labels: '{alertname="LeveretMessagesDiscarded"}', value: 1}
           - {labels: '{alertname="LeveretUnroutableDropped"}', value: 1}
-  - name: a problem that several nodes and metrics report fires once, with its cause or its instance
+  - name: a problem that several nodes and metrics report fires once, with the labels of release 1.3.0
     interval: 1m
     input_series:
       - {series: 'leveret_problems{job="mq",instance="a",kind="queue_down",severity="critical",cause="node_down"}', values: 4x5}
@@ -173,7 +177,7 @@ tests:
       - expr: count by (alertname, cause, instance) (ALERTS{alertstate="firing"})
         eval_time: 5m
         exp_samples:
-          - {labels: '{alertname="LeveretQueuesLeaderless",cause="node_down"}', value: 1}
+          - {labels: '{alertname="LeveretQueuesLeaderless"}', value: 1}
           - {labels: '{alertname="LeveretDiskAlarm",instance="b"}', value: 1}
   - name: a warning keeps firing while its problem becomes critical
     interval: 1m
@@ -199,3 +203,71 @@ tests:
         eval_time: 5m
         exp_samples:
           - {labels: '{alertname="LeveretNodePaused",instance="a"}', value: 1}
+  - name: occasional discards and an empty paused queue fire as in release 1.3.0, although the list has only a note
+    interval: 1m
+    input_series:
+      - {series: 'leveret_problems_unknown_nodes{job="mq",instance="a"}', values: 0x70}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="recent_discards",severity="info"}', values: 2x70}
+      - {series: 'leveret_messages_discarded_total{job="mq",instance="a",reason="rejected"}', values: 0x52 1x2 2x2 3x2 4x2 5x2 6x2}
+      - {series: 'leveret_cluster_objects_discarding{job="mq",instance="a",reason="rejected"}', values: 1x70}
+      - {series: 'leveret_messages_discarded_total{job="mq",instance="a",reason="maxlen"}', values: 0+5x70}
+      - {series: 'leveret_cluster_objects_discarding{job="mq",instance="a",reason="maxlen"}', values: 0x70}
+      - {series: 'rabbitmq_global_messages_unroutable_dropped_total{job="mq",instance="a",protocol="stomp"}', values: 0+1x70}
+      - {series: 'leveret_cluster_objects_discarding{job="mq",instance="a",reason="unroutable"}', values: 1x70}
+      - {series: 'leveret_queue_paused{job="mq",instance="a"}', values: 1x70}
+      - {series: 'leveret_cluster_queues_paused{job="mq",instance="a"}', values: 1x70}
+    promql_expr_test:
+      - expr: count by (alertname, instance, reason, protocol) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - {labels: '{alertname="LeveretMessagesDiscarded",instance="a",reason="rejected"}', value: 1}
+          - {labels: '{alertname="LeveretUnroutableDropped",instance="a",protocol="stomp"}', value: 1}
+          - {labels: '{alertname="LeveretQueuesPaused"}', value: 1}
+  - name: the alerts of a dead node keep firing when a second one dies, and their cause changes
+    interval: 1m
+    input_series:
+      - {series: 'leveret_cluster_nodes{job="mq",instance="a"}', values: 3x40}
+      - {series: 'leveret_cluster_nodes_up{job="mq",instance="a"}', values: 2x40}
+      - {series: 'leveret_cluster_queues_leaderless{job="mq",instance="a"}', values: 4x40}
+      - {series: 'leveret_queue_mirrors{job="mq",instance="a"}', values: 2x40}
+      - {series: 'leveret_queue_mirrors_in_sync{job="mq",instance="a"}', values: 1x40}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="node_down",severity="critical"}', values: 1x34 stale}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="queue_down",severity="critical",cause="node_down"}', values: 4x34 stale}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="mirrors_not_synchronised",severity="warning"}', values: _x20 1x5 stale}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="node_down",severity="warning",cause="no_majority"}', values: _x35 2x5}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="queue_down",severity="critical",cause="no_majority"}', values: _x35 9x5}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{alertname="LeveretNodeDown"}', value: 1}
+          - {labels: '{alertname="LeveretQueuesLeaderless"}', value: 1}
+          - {labels: '{alertname="LeveretMirrorsOutOfSync",instance="a"}', value: 1}
+  - name: the last copies of a passive vhost page once
+    interval: 1m
+    input_series:
+      - {series: 'leveret_standby_messages_set_aside{job="mq",instance="a",vhost="shop"}', values: 9x10}
+      - {series: 'leveret_problems{job="mq",instance="a",kind="messages_set_aside",severity="critical"}', values: 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="LeveretCopySetAside",severity="critical"}', value: 1}
+          - {labels: '{alertname="LeveretMessagesSetAside",severity="warning"}', value: 1}
+  - name: a summary names what its alert has a label for
+    interval: 1m
+    input_series:
+      - {series: 'leveret_standby_link_down{job="mq",instance="a",vhost="shop"}', values: 1x5}
+      - {series: 'leveret_problems{job="listed",instance="b",kind="passive_link_down",severity="critical"}', values: 2x5}
+    alert_rule_test:
+      - alertname: LeveretReplicationLinkDown
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {job: mq, instance: a, vhost: shop, severity: critical, problem: passive_link_down}
+            exp_annotations:
+              summary: The passive vhost shop of mq does not replicate
+              description: &description >-
+                Repair the connection to the active cluster. If that cluster is lost, promote this one.
+                "leveretctl problems" has the evidence. See docs/operating/active-passive.md#monitor-the-lag.
+          - exp_labels: {job: listed, severity: critical, problem: passive_link_down}
+            exp_annotations: {summary: "listed: 2 passive vhosts do not replicate", description: *description}

@@ -328,7 +328,11 @@ final class Broker implements MemberCommands.OpenBroker {
                 components.bridges,
                 components.links,
                 components.unroutable,
-                new ProblemMetrics(components.problems::list, store.localNode(), components.deps.clock()));
+                new ProblemMetrics(
+                        components.problems::list,
+                        ProblemSources.discards(components)::countDiscarding,
+                        store.localNode(),
+                        components.deps.clock()));
         startReplicas();
         restorer.start();
         store.addMajorityListener(new PauseController());

@@ -77,7 +77,11 @@ final class ProblemSources {
     private static void addFlowSources(BrokerComponents broker, ProblemCollector problems) {
         NodeClock clock = broker.deps.clock();
         problems.addLocal(new BacklogProblems(broker.clusterView(broker.peerClient), clock));
-        problems.addClusterWide(new DiscardProblems(broker.discards, broker.deps.store()::image, clock));
+        problems.addClusterWide(discards(broker));
+    }
+
+    static DiscardProblems discards(BrokerComponents broker) {
+        return new DiscardProblems(broker.discards, broker.deps.store()::image, broker.deps.clock());
     }
 
     static RemovalProblems removals(BrokerComponents broker) {

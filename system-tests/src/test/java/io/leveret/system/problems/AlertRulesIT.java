@@ -1,6 +1,7 @@
 package io.leveret.system.problems;
 
 import io.leveret.model.problem.ProblemKind;
+import io.leveret.model.problem.ProblemSeverity;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Promtool;
 import java.nio.file.Files;
@@ -37,9 +38,12 @@ class AlertRulesIT {
         for (ProblemKind kind : ProblemKind.values()) {
             ProblemKind.Alert alert = kind.alert();
             if (alert != null) {
+                // LeveretCopySetAside is the critical alert of this kind.
+                ProblemSeverity severity =
+                        kind == ProblemKind.MESSAGES_SET_ASIDE ? ProblemSeverity.WARNING : kind.severity();
                 long delay = alert.delay().toSeconds();
                 tests.append(DELAY_TEST.formatted(
-                        kind.word(), kind.severity().word(), alert.name(), delay / 15, delay, delay + 15, delay + 30));
+                        kind.word(), severity.word(), alert.name(), delay / 15, delay, delay + 15, delay + 30));
             }
         }
         Path file = Files.writeString(directory.resolve("delays.yml"), tests);

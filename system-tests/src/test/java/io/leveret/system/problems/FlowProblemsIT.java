@@ -190,6 +190,7 @@ class FlowProblemsIT {
         }
         Future<?> expiring = every(200, own -> publish(own, "", "prices", 1));
         assertThat(see(ProblemKind.DISCARDING, "prices").evidence()).doesNotContain("duplicate");
+        await().until(() -> !probe.query("ALERTS{problem='discarding',reason='expired',instance!=''}").isEmpty());
 
         ConsoleSession browser = new ConsoleSession(cluster.adminUrl());
         Matcher link = Pattern.compile("href=\"(/silences\\?[^\"]*)\"")
@@ -214,9 +215,11 @@ class FlowProblemsIT {
         AffectedObject rejected = see(ProblemKind.DISCARDING, "prices");
         assertThat(rejected.reason()).isEqualTo("rejected");
         assertThat(rejected.evidence()).doesNotContain("expired");
+        await().until(() -> !probe.query("ALERTS{problem='discarding',reason='rejected'}").isEmpty());
 
         cluster.ctlOrFail(1, "set_silence", "prices", "discarding");
         awaitGone(ProblemKind.DISCARDING);
+        await().until(() -> probe.query("ALERTS{problem='discarding',reason='rejected'}").isEmpty());
         assertThat(cluster.ctlOrFail(3, "list_silences", "name", "kind", "reason"))
                 .contains("prices\tdiscarding\tall", "prices\tdiscarding:expired\texpired");
         assertThat(browser.get("/queues/%2F/prices").html()).contains("Discarding: all reasons");

@@ -81,12 +81,12 @@ public final class ProblemProbe implements AutoCloseable {
         return found.get();
     }
 
-    /** Waits until no view has a problem of this kind, and its alert has resolved. */
+    /** Waits until no view has a problem of this kind, and its alert has resolved unless it follows a five-minute rate. */
     public void awaitGone(ProblemKind kind) {
         awaitAsserted("the end of " + kind.word(), () -> {
             assertThat(find(list(), kind, "")).as("the API").isEmpty();
             assertThat(prometheus.query(
-                            "leveret_problems{kind='%1$s'} > 0 or ALERTS{problem='%1$s'}".formatted(kind.word())))
+                            "leveret_problems{kind='%1$s'} > 0 or ALERTS{problem='%1$s',reason='',protocol=''}".formatted(kind.word())))
                     .as("Prometheus")
                     .isEmpty();
             assertThat(titlesInOverview(kind, "")).as("the overview").isEmpty();
@@ -139,9 +139,11 @@ public final class ProblemProbe implements AutoCloseable {
                 .containsAnyOf(problem.severity(), worst.severity());
         ProblemKind.Alert alert = kind.alert();
         if (alert != null && worst.level() != ProblemSeverity.INFO && !cause.equals(ProblemKind.NO_MAJORITY.word())) {
+            boolean isLastCopy = kind == ProblemKind.MESSAGES_SET_ASIDE && worst.level() == ProblemSeverity.CRITICAL;
+            String name = isLastCopy ? "LeveretCopySetAside" : alert.name();
             assertThat(prometheus.query("ALERTS{alertname='%s',alertstate='firing',severity='%s'}"
-                            .formatted(alert.name(), worst.severity())))
-                    .as(alert.name() + " fires")
+                            .formatted(name, worst.severity())))
+                    .as(name + " fires")
                     .isNotEmpty();
         }
     }

@@ -31,11 +31,15 @@ public record DiscardTotal(
         @Nullable String target) {
     public static final long BURST_MILLIS = 20_000;
 
-    /** Whether some of the discards are neither acknowledged nor silenced. */
+    /** Whether the queue is diagnosed, and some of the discards are neither acknowledged nor silenced. */
     public boolean isListed(Expectations expectations) {
+        return isDiagnosed && isUnexpected(expectations);
+    }
+
+    /** As {@link #isListed}, but regardless of the queue's {@code diagnosis-period}. */
+    public boolean isUnexpected(Expectations expectations) {
         // A deleted queue's silences were applied at its deletion. Those of a new queue with its name do not count.
         return unacknowledged > 0
-                && isDiagnosed
                 && (key.type() == DiscardKey.Type.DELETED_QUEUE
                         || !expectations.isSilenced(key.vhost(), key.name(), key.reason()));
     }

@@ -14,6 +14,7 @@ import io.leveret.node.broker.discard.DiscardKey;
 import io.leveret.node.broker.discard.DiscardTotal;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.runtime.NodeClock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -46,7 +47,7 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
         DiscardHistory.Snapshot recent = history.recent();
         for (DiscardTotal total : recent.totals()) {
             DiscardKey key = total.key();
-            if (isReported(total, expectations)) {
+            if (total.isListed(expectations) && !isIntended(total)) {
                 byObject.computeIfAbsent(List.of(key.vhost(), key.type(), key.name()), object -> new ArrayList<>())
                         .add(rate(total, now));
             }
@@ -57,6 +58,19 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
                 .toList();
     }
 
+    /**
+     * Counts by reason the queues and exchanges whose last discard is at most {@code maxAge} old, and is not silenced,
+     * acknowledged or intended. Unlike the list, this includes queues that are not diagnosed.
+     */
+    public Map<MessageOutcome, Long> countDiscarding(Duration maxAge) {
+        long now = clock.currentTimeMillis();
+        Expectations expectations = new Expectations(definitions.get(), now);
+        return history.recent().totals().stream()
+                .filter(total -> now - total.lastAtMillis() <= maxAge.toMillis())
+                .filter(total -> total.isUnexpected(expectations) && !isIntended(total))
+                .collect(Collectors.groupingBy(total -> total.key().reason(), Collectors.counting()));
+    }
+
     private static Finding omission(VhostName vhost) {
         String evidence = "More queues and exchanges have discarded messages than can be listed. The smallest losses"
                 + " of this vhost are omitted.";
@@ -65,10 +79,9 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
                 .nextStep(NextStep.of("Each queue's own page and metrics still count them."));
     }
 
-    private static boolean isReported(DiscardTotal total, Expectations expectations) {
+    private static boolean isIntended(DiscardTotal total) {
         DiscardKey key = total.key();
-        return total.isListed(expectations)
-                && !Expectations.isIntended(key.name(), key.reason(), total.cause(), total.isTemporary());
+        return Expectations.isIntended(key.name(), key.reason(), total.cause(), total.isTemporary());
     }
 
     private static Rated rate(DiscardTotal total, long now) {

@@ -3,14 +3,17 @@ package io.leveret.node.metrics.prometheus;
 import io.leveret.model.NodeName;
 import io.leveret.model.problem.ProblemList;
 import io.leveret.model.problem.ProblemQuery;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.runtime.BlockingThread;
 import io.leveret.node.runtime.NodeClock;
 import io.prometheus.metrics.model.snapshots.Labels;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +37,15 @@ public final class ProblemMetrics {
 
     private static final Duration MAX_AGE = Duration.ofMinutes(2);
 
+    /** The range of the rates in the shipped rules. */
+    private static final Duration DISCARD_WINDOW = Duration.ofMinutes(5);
+
+    private static final List<MessageOutcome> DISCARD_REASONS = Stream.of(MessageOutcome.values())
+            .filter(outcome -> outcome.category() == MessageOutcome.Category.DISCARDED)
+            .toList();
+
     private final Function<ProblemQuery, ProblemList> problems;
+    private final Function<Duration, Map<MessageOutcome, Long>> discarding;
     private final NodeClock clock;
     private final ProblemSeries series;
     private final BlockingThread thread = new BlockingThread("problem-metrics", this::onFailure);
@@ -43,11 +54,19 @@ public final class ProblemMetrics {
     private volatile boolean isFailing;
 
     /** The series of one list. */
-    record Sample(List<ProblemSeries.Row> rows, int unknownNodes, long timestampNanos) {}
+    record Sample(List<ProblemSeries.Row> rows, int unknownNodes, Map<MessageOutcome, Long> discarding, long timestampNanos) {}
 
-    /** @param problems may block */
-    public ProblemMetrics(Function<ProblemQuery, ProblemList> problems, NodeName localNode, NodeClock clock) {
+    /**
+     * @param problems may block
+     * @param discarding counts by reason the objects that had an unexpected discard within the given time
+     */
+    public ProblemMetrics(
+            Function<ProblemQuery, ProblemList> problems,
+            Function<Duration, Map<MessageOutcome, Long>> discarding,
+            NodeName localNode,
+            NodeClock clock) {
         this.problems = problems;
+        this.discarding = discarding;
         this.clock = clock;
         this.series = new ProblemSeries(localNode.value());
     }
@@ -80,7 +99,7 @@ public final class ProblemMetrics {
     private void collect() {
         ProblemList list = problems.apply(QUERY);
         long now = clock.nanoTime();
-        latest = new Sample(series.update(list, now), list.unknownNodes().size(), now);
+        latest = new Sample(series.update(list, now), list.unknownNodes().size(), discarding.apply(DISCARD_WINDOW), now);
         isFailing = false;
     }
 
@@ -104,5 +123,11 @@ public final class ProblemMetrics {
                         "leveret_problems_unknown_nodes",
                         "Running nodes whose problems are missing from the list",
                         sample.unknownNodes);
+        out.general()
+                .labelled(DISCARD_REASONS, reason -> Labels.of("reason", reason.word()))
+                .gauge(
+                        "leveret_cluster_objects_discarding",
+                        "Queues and exchanges with a discard in the last five minutes that is not silenced, acknowledged or intended",
+                        reason -> sample.discarding.getOrDefault(reason, 0L));
     }
 }

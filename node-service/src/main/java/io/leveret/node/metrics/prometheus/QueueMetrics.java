@@ -2,6 +2,7 @@ package io.leveret.node.metrics.prometheus;
 
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.view.DiagnosisKind;
+import io.leveret.node.broker.definitions.Expectations;
 import io.leveret.node.broker.queue.core.QueueEvent.Reason;
 import io.leveret.node.clients.ClientTotals;
 import io.leveret.node.clients.ClientTotals.Total;
@@ -72,6 +73,16 @@ record QueueMetrics(ClientTotals totals, LeaderTotals leaders) {
                         Math::max);
         writeDiagnoses(queues, out.general());
         writeDeadLetters(out.general());
+        writePauses(scrape, out.general());
+    }
+
+    private static void writePauses(Scrape scrape, MetricsWriter.Section out) {
+        Expectations expectations = new Expectations(scrape.image().definitions(), scrape.timeMillis());
+        long count = scrape.image().definitions().pauses().entrySet().stream()
+                .filter(pause ->
+                        !pause.getValue().hasEnd() && !expectations.isExpected(pause.getKey(), DiagnosisKind.PAUSED))
+                .count();
+        out.gauge("leveret_cluster_queues_paused", "Queues whose pause has no end time and is not silenced", count);
     }
 
     /** Retained messages have their own metric, so that they do not trigger alerts on the length or age of queues. */

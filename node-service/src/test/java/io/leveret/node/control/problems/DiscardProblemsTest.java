@@ -12,7 +12,9 @@ import io.leveret.node.broker.discard.DiscardHistory;
 import io.leveret.node.broker.discard.DiscardKey;
 import io.leveret.node.broker.discard.DiscardTotal;
 import io.leveret.node.runtime.ManualExecutor;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +64,22 @@ class DiscardProblemsTest {
         assertThat(find(total(key(type, "orders", reason), count, count, idle, isSustained)))
                 .map(finding -> finding.kind().word() + " " + finding.toObject().severity())
                 .isEqualTo(expected.isEmpty() ? List.of() : List.of(expected));
+    }
+
+    @Test
+    void countsRecentUnintendedDiscardsAlsoOfQueuesThatAreNotDiagnosed() {
+        long now = clock.currentTimeMillis();
+        DiscardKey undiagnosed = key(DiscardKey.Type.QUEUE, "jobs", MessageOutcome.REJECTED);
+        List<DiscardTotal> totals = List.of(
+                new DiscardTotal(undiagnosed, 1, 1, 1, now, now, false, false, false, null, null),
+                total(key(DiscardKey.Type.QUEUE, "occasional", MessageOutcome.REJECTED), 1, 1, 200, false),
+                total(key(DiscardKey.Type.QUEUE, "past", MessageOutcome.EXPIRED), 1, 1, 301, false),
+                total(key(DiscardKey.Type.QUEUE, "acknowledged", MessageOutcome.MAXLEN), 0, 0, 0, true),
+                total(key(DiscardKey.Type.QUEUE, "deduplicated", MessageOutcome.DUPLICATE), 1, 1, 0, false));
+        DiscardHistory history = () -> new DiscardHistory.Snapshot(totals, Set.of());
+
+        assertThat(new DiscardProblems(history, () -> DefinitionsImage.EMPTY, clock).countDiscarding(Duration.ofMinutes(5)))
+                .isEqualTo(Map.of(MessageOutcome.REJECTED, 2L));
     }
 
     @Test

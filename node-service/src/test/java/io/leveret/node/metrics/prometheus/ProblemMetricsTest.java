@@ -12,6 +12,7 @@ import io.leveret.model.problem.ProblemList;
 import io.leveret.node.metrics.prometheus.ProblemSeries.Row;
 import io.leveret.node.runtime.SystemClock;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -76,6 +77,7 @@ class ProblemMetricsTest {
                     collections.incrementAndGet();
                     return list.join();
                 },
+                window -> Map.of(),
                 new NodeName(SELF),
                 new SystemClock());
         await().until(() -> metrics.sample() != null);
