@@ -64,24 +64,26 @@ class ClusterProblemsIT {
             probe.useNode(2);
             probe.follow(drained.nextStep());
             probe.awaitGone(ProblemKind.NODE_DRAINED);
-
-            synchronisationWaitsForAnAlarm(cluster, probe);
         }
     }
 
-    private static void synchronisationWaitsForAnAlarm(Cluster cluster, ProblemProbe probe) throws Exception {
-        cluster.policy("late", "^late", onNodes(1, 3));
-        declare(cluster, 1, 5, List.of("late"));
-        cluster.awaitInSync("late", 1);
-        cluster.ctlOrFail(2, "set_disk_free_limit", "1000000GB");
-        probe.awaitProblem(ProblemKind.DISK_ALARM, Cluster.name(2));
-        cluster.policy("late", "^late", MIRRORED);
+    @Test
+    void synchronisationWaitsForAnAlarm() throws Exception {
+        try (Cluster cluster = Cluster.start("problems-sync", 3);
+                ProblemProbe probe = new ProblemProbe(cluster, 3)) {
+            cluster.policy("late", "^late", onNodes(1, 3));
+            declare(cluster, 1, 5, List.of("late"));
+            cluster.awaitInSync("late", 1);
+            cluster.ctlOrFail(1, "set_disk_free_limit", "1000000GB");
+            await().until(() -> cluster.ctl(1, "check_alarms").code() != 0);
+            cluster.policy("late", "^late", MIRRORED);
 
-        probe.awaitProblem(ProblemKind.MIRRORS_SYNCING, "late");
-        await().untilAsserted(() -> assertThat(outline(probe.list())).contains("disk_alarm 1 [mirrors_syncing 1]"));
+            await().untilAsserted(() -> assertThat(outline(probe.list())).contains("disk_alarm 1 [mirrors_syncing 1]"));
+            probe.awaitProblem(ProblemKind.MIRRORS_SYNCING, "late");
 
-        cluster.ctlOrFail(2, "set_disk_free_limit", "20MB");
-        probe.awaitGone(ProblemKind.MIRRORS_SYNCING);
+            cluster.ctlOrFail(1, "set_disk_free_limit", "20MB");
+            probe.awaitGone(ProblemKind.MIRRORS_SYNCING);
+        }
     }
 
     @Test

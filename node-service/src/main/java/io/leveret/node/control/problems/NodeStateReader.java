@@ -14,6 +14,7 @@ import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ConnectivityReader;
 import io.leveret.node.metrics.LinkReport;
 import io.leveret.node.metrics.NodeReport;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -62,10 +63,15 @@ record NodeStateReader(ClusterView cluster, Timeline timeline) {
                 absences,
                 new ConnectivityReader(cluster, image)
                         .fromReports(List.copyOf(responses.statuses().values())),
-                Stream.of(ProblemKind.MEMORY_ALARM, ProblemKind.DISK_ALARM)
-                        .filter(kind -> responses.findings().values().stream().anyMatch(node -> node.has(kind)))
-                        .findFirst()
-                        .orElse(null));
+                alarmsOf(responses));
+    }
+
+    private static Map<NodeName, ProblemKind> alarmsOf(Responses responses) {
+        Map<NodeName, ProblemKind> alarms = new HashMap<>();
+        responses.findings().forEach((node, findings) -> Stream.of(ProblemKind.MEMORY_ALARM, ProblemKind.DISK_ALARM)
+                .filter(findings::has)
+                .forEach(kind -> alarms.putIfAbsent(node, kind)));
+        return alarms;
     }
 
     private static boolean isServing(NodeReport status) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param absences the members that serve no clients
  * @param hasMajority whether any node that responded is part of a majority
- * @param alarm a kind of resource alarm that some node has
+ * @param alarms the members that have a resource alarm, with its kind
  */
 record NodeStates(
         ClusterImage image,
@@ -24,7 +24,7 @@ record NodeStates(
         boolean hasMajority,
         SortedMap<NodeName, Absence> absences,
         Connectivity connectivity,
-        @Nullable ProblemKind alarm) {
+        Map<NodeName, ProblemKind> alarms) {
 
     /** Why a member serves no clients. */
     enum State {

@@ -118,7 +118,7 @@ final class QueueProblems {
             evidence = "Not all of its mirrors are in sync.";
         }
         if (cause == null && reason == SafetyReason.SYNCING && isLagging) {
-            cause = states.alarm(); // an alarm holds synchronisation up
+            cause = states.alarms().get(queue.placement().leader()); // an alarm there holds synchronisation up
         }
         String step = advice.nextStep(reason);
         if (reason == SafetyReason.MESSAGES_AWAY) {
