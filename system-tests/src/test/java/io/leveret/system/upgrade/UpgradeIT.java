@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Upgrades a cluster from an earlier release to this checkout, node by node and under load.
@@ -79,6 +82,8 @@ class UpgradeIT {
     void fromTheLastRelease() throws Exception {
         start(Release.last());
         goForthAndBackUnderLoad();
+        // The node that counted this discard has since been killed, downgraded and upgraded.
+        await().untilAsserted(() -> assertThat(problems(3).toString()).contains("\"unknown_nodes\":[]", "\"overflowing\""));
     }
 
     @Test
@@ -268,7 +273,7 @@ class UpgradeIT {
                     .contains("diagnosis_silences is disabled");
         } else {
             expectReasonOfSilence();
-            cluster.useProgramsOf(PRESENT);
+            expectIncompleteProblems();
         }
         if (newFlags.contains("mqtt")) {
             try (MqttScenario mqtt = new MqttScenario()) {
@@ -314,6 +319,31 @@ class UpgradeIT {
             ctl(former, 1, "clear_silence", "silenced", "discarding:expired");
             channel.queueDelete("silenced");
         }
+    }
+
+    /** Node 3 has no list of problems, and nothing may take that for an empty one. */
+    private void expectIncompleteProblems() throws Exception {
+        cluster.useProgramsOf(PRESENT);
+        try (Connection connection = cluster.connect(1)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("overflowing", true, false, false, Map.of("x-max-length", 0));
+            channel.confirmSelect();
+            channel.basicPublish("", "overflowing", null, new byte[1]);
+            channel.waitForConfirmsOrDie(60_000);
+        }
+        await().untilAsserted(() -> assertThat(problems(2).toString())
+                .contains("\"unknown_nodes\":[\"" + Cluster.name(3) + "\"]", "\"overflowing\""));
+        assertThat(cluster.ctl(3, "problems").code()).isEqualTo(3);
+        assertThat(cluster.ctl(3, "acknowledge_discards", "overflowing").err()).contains("runs an older release");
+        await().untilAsserted(() -> assertThat(cluster.request(cluster.metricsUrl(1), "GET", "", Duration.ofSeconds(60))
+                        .body())
+                .contains("leveret_problems_unknown_nodes 1.0"));
+    }
+
+    private JsonNode problems(int node) throws Exception {
+        return JsonMapper.shared()
+                .readTree(cluster.ctl(node, "problems", "--kind", "recent_discards", "--formatter", "json")
+                        .out());
     }
 
     /** A new node must not store a policy that node 3 would misread, whether it is set or imported. */

@@ -64,8 +64,10 @@ public final class OutcomeVerbs {
 
     private static void acknowledge(Invocation call) {
         call.printInfo("Acknowledging the discards of '" + call.arg(0) + "' in vhost '" + call.vhost() + "' ...");
-        call.send(DiscardOperations.acknowledge(call.vhost(), call.has("exchange"), call.arg(0))
-                .withBody(new DiscardAcknowledgement(call.option("reason"))));
+        MessageRequests.send(
+                call,
+                DiscardOperations.acknowledge(call.vhost(), call.has("exchange"), call.arg(0))
+                        .withBody(new DiscardAcknowledgement(call.option("reason"))));
     }
 
     private static void showOutcomes(Invocation call) {
