@@ -40,8 +40,8 @@ final class ProblemSources {
         NodeName node = deps.config().nodeName();
         NodeClock clock = deps.clock();
         TlsSettings tls = deps.config().tls();
-        problems.addLocal(
-                new AlarmProblems(node, broker.memoryMonitor, broker.diskMonitor, deps.diskStallDetector(), clock));
+        problems.addLocal(new AlarmProblems(
+                node, deps.config().isWitness(), broker.memoryMonitor, broker.diskMonitor, deps.diskStallDetector(), clock));
         problems.addLocal(new AuthBackendProblems(node, broker.authenticator));
         problems.addLocal(
                 new CertificateProblems(node, () -> certificates(broker), tls != null && tls.isClusterTls(), clock));

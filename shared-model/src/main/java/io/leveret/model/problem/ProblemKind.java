@@ -70,6 +70,11 @@ public enum ProblemKind {
             .manual("docs/operating/security.md#tls")
             .orLower()
             .alert("LeveretCertificateExpiring", ZERO)),
+    WITNESS_ALARM(define(WARNING, NODE)
+            .title("The witness {name} is low on memory or disk space", "{count} witnesses are low on memory or disk space")
+            .nextStep("Give the witness more memory or disk space, or correct the limit, so that it can continue to vote.")
+            .manual("docs/operating/clustering.md#two-nodes-and-a-witness")
+            .alert("LeveretWitnessAlarm", ofMinutes(1))),
     SOCKETS_RUNNING_OUT(define(WARNING, NODE)
             .title("{name} is running out of connections", "{count} nodes are running out of connections")
             .nextStep("Find and close leaked connections, or raise the limit of open files or connection_max.")

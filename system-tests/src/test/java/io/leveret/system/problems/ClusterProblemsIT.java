@@ -173,6 +173,22 @@ class ClusterProblemsIT {
     }
 
     @Test
+    void anAlarmOfAWitnessBlocksNobody() throws Exception {
+        try (Cluster cluster = Cluster.startWithWitness("problems-witness", Map.of());
+                ProblemProbe probe = new ProblemProbe(cluster, 3)) {
+            cluster.ctlOrFail(3, "set_disk_free_limit", String.valueOf(1L << 50));
+            probe.awaitProblem(ProblemKind.WITNESS_ALARM, Cluster.name(3));
+            assertThat(probe.list().flatten().map(Problem::kind)).doesNotContain("disk_alarm");
+            await().untilAsserted(() -> assertThat(probe.query("ALERTS{alertname='LeveretDiskAlarm'}"))
+                    .isEmpty());
+            declare(cluster, 1, 3, List.of("confirmed"));
+
+            cluster.ctlOrFail(3, "set_disk_free_limit", "50MB");
+            probe.awaitGone(ProblemKind.WITNESS_ALARM);
+        }
+    }
+
+    @Test
     void aNodeOfTheLastReleaseIsUnknownButNotDown() throws Exception {
         try (Cluster cluster = Cluster.startFrom(Release.of("1.3.0").build(), "problems-mixed", 3)) {
             cluster.stop(1);

@@ -55,7 +55,7 @@ class StandbyClusterIT {
                 load.fill(3_000);
                 load.start(200);
                 far.ctl(
-                        "standby",
+                        "standby", // the former name of the command
                         "follow",
                         "amqps://guest:guest@localhost:" + cluster.tlsPort(1)
                                 + certificates.in("?cacertfile=$/ca.pem"));

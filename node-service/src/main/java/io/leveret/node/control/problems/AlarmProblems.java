@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Reports this node's memory alarm, disk alarm and hanging disk. Thread-safe. */
 public final class AlarmProblems implements ProblemSource {
     private final NodeName node;
+    private final boolean isWitness;
     private final MemoryMonitor memory;
     private final DiskSpaceMonitor disk;
     private final DiskStallDetector stalls;
@@ -24,8 +25,14 @@ public final class AlarmProblems implements ProblemSource {
     private volatile @Nullable Long stallSince;
 
     public AlarmProblems(
-            NodeName node, MemoryMonitor memory, DiskSpaceMonitor disk, DiskStallDetector stalls, NodeClock clock) {
+            NodeName node,
+            boolean isWitness,
+            MemoryMonitor memory,
+            DiskSpaceMonitor disk,
+            DiskStallDetector stalls,
+            NodeClock clock) {
         this.node = node;
+        this.isWitness = isWitness;
         this.memory = memory;
         this.disk = disk;
         this.stalls = stalls;
@@ -56,22 +63,28 @@ public final class AlarmProblems implements ProblemSource {
         long limit = memory.limitBytes();
         boolean isHeapFull = used <= limit;
         String evidence = (isHeapFull ? "The heap is full, although the node uses only " : "The node uses ")
-                + size(used) + ", and its limit is " + size(limit) + ". Consumers are not affected.";
+                + size(used) + ", and its limit is " + size(limit) + ".";
         String advice = ProblemKind.MEMORY_ALARM.nextStep()
                 + (isHeapFull
                         ? " For a larger heap, raise -Xmx in LEVERET_JAVA_OPTS."
                         : " If the limit is too low, raise it with set_vm_memory_high_watermark.");
-        return Finding.ofNode(ProblemKind.MEMORY_ALARM, node, evidence)
-                .nextStep(NextStep.run(advice, "-n", node.value(), "memory_breakdown"));
+        return alarm(ProblemKind.MEMORY_ALARM, evidence, NextStep.run(advice, "-n", node.value(), "memory_breakdown"));
     }
 
     private Finding diskAlarm() {
         String evidence = size(disk.freeBytes()) + " are free, and the limit is " + size(disk.limitBytes())
-                + ". The alarm ends at " + size(disk.clearBytes()) + ". Consumers are not affected.";
-        String advice =
-                ProblemKind.DISK_ALARM.nextStep() + " If the limit is too high, lower it with set_disk_free_limit.";
-        return Finding.ofNode(ProblemKind.DISK_ALARM, node, evidence)
-                .nextStep(NextStep.run(advice, "list_queues", "name", "messages", "message_bytes"));
+                + ". The alarm ends at " + size(disk.clearBytes()) + ".";
+        String advice = ProblemKind.DISK_ALARM.nextStep()
+                + " If the limit is too high, lower it with set_disk_free_limit. For the queues of other vhosts, add -p.";
+        return alarm(ProblemKind.DISK_ALARM, evidence, NextStep.run(advice, "list_queues", "name", "messages", "message_bytes"));
+    }
+
+    /** The alarm of a witness blocks no publisher and delays no synchronisation. */
+    private Finding alarm(ProblemKind kind, String evidence, NextStep step) {
+        return isWitness
+                ? Finding.ofNode(ProblemKind.WITNESS_ALARM, node, evidence + " Clients are not affected.")
+                        .reason(kind.word())
+                : Finding.ofNode(kind, node, evidence + " Consumers are not affected.").nextStep(step);
     }
 
     private static String size(long bytes) {

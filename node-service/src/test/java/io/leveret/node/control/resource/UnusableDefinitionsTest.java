@@ -68,6 +68,10 @@ class UnusableDefinitionsTest {
         await().untilAsserted(() -> assertThat(node.get(path).body()).contains(parts));
     }
 
+    private static String problems() {
+        return node.ask("POST", "/problem-list", "{\"limit\":10}").body();
+    }
+
     @Test
     void aPolicy() {
         policy("invalid", "(", Map.of("max-length", 1L));
@@ -97,8 +101,12 @@ class UnusableDefinitionsTest {
         awaitText("/shovels", "\"terminated\"", "invalid definition: src-uri", "\"running\"");
         log.await("the shovel 'bad' in vhost '/' cannot run");
         assertThat(log.has("secret")).isFalse();
+        await().untilAsserted(() -> assertThat(problems())
+                .contains("Bridge bad is down", "invalid definition: src-uri", "Correct or delete the definition.")
+                .doesNotContain("secret"));
 
         expect(204, node.ask("DELETE", "/parameters/shovel/%2F/bad", ""));
+        await().untilAsserted(() -> assertThat(problems()).doesNotContain("Bridge bad"));
         expect(204, node.ask("DELETE", "/parameters/shovel/%2F/good", ""));
     }
 

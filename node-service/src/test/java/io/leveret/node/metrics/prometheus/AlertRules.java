@@ -29,6 +29,8 @@ final class AlertRules {
                         %s See docs/%s.
             """;
 
+    private static final String UNLESS_WITNESS = " unless on (job, instance) leveret_problems{kind=\"witness_alarm\"} > 0";
+
     /**
      * The conditions of release 1.3.0. They take precedence over the list, so that these alerts keep their labels and do
      * not restart when their cause changes. Most also need no running broker.
@@ -41,8 +43,8 @@ final class AlertRules {
                     ProblemKind.QUEUE_PAUSED,
                     "sum by (namespace, job) (leveret_queue_paused) > 0 unless on (namespace, job) leveret_cluster_queues_paused == 0"),
             released(ProblemKind.DISK_HANGING, "leveret_disk_hanging == 1"),
-            released(ProblemKind.MEMORY_ALARM, "rabbitmq_alarms_memory_used_watermark == 1"),
-            released(ProblemKind.DISK_ALARM, "rabbitmq_alarms_free_disk_space_watermark == 1"),
+            released(ProblemKind.MEMORY_ALARM, "rabbitmq_alarms_memory_used_watermark == 1" + UNLESS_WITNESS),
+            released(ProblemKind.DISK_ALARM, "rabbitmq_alarms_free_disk_space_watermark == 1" + UNLESS_WITNESS),
             released(ProblemKind.AUTH_BACKEND_DOWN, "leveret_auth_backend_up == 0"),
             released(ProblemKind.MESSAGES_SET_ASIDE, "leveret_messages_set_aside > 0"),
             released(
