@@ -193,12 +193,7 @@ final class ClusterStatus {
         printSection("Alarms", AlarmFormatter.text(nodes));
         String partitions = partitions();
         printSection("Network Partitions", partitions.isEmpty() ? "(none)" : partitions + "\n" + BrokenLink.ADVICE);
-        printSection(
-                "Listeners",
-                select(overview.path("listeners"), listener -> true).stream()
-                        .map(listener -> "Node: " + listener.path("node").asString("") + ", "
-                                + ListenerFormatter.text("interface", listener))
-                        .collect(joiningLines()));
+        printSection("Listeners", call.isTerminal() ? summarizeListeners() : listenerLines());
         printSection("Members", memberLines(members));
         ToleranceStatus.describe(members).ifPresent(text -> printSection("Failure tolerance", text));
         if (ClockOffsets.skewMillis(clockOffsets().values()) >= ClockOffsets.WARNING_MILLIS) {
@@ -221,6 +216,25 @@ final class ClusterStatus {
             features.forEach(flag -> call.print(
                     "Flag: " + name(flag) + ", state: " + flag.path("state").asString("")));
         }
+    }
+
+    private String listenerLines() {
+        return overview.path("listeners").values().stream()
+                .map(listener -> "Node: " + listener.path("node").asString("") + ", "
+                        + ListenerFormatter.text("interface", listener))
+                .collect(joiningLines());
+    }
+
+    /** One line per node, so that alarms and partitions stay on the screen. */
+    private String summarizeListeners() {
+        Map<String, String> byNode = new TreeMap<>();
+        for (JsonNode listener : overview.path("listeners")) {
+            String port = listener.path("protocol").asString("") + " " + listener.path("port");
+            byNode.merge(listener.path("node").asString(""), port, (ports, next) -> ports + ", " + next);
+        }
+        return byNode.entrySet().stream()
+                .map(node -> "Node: " + node.getKey() + ", " + node.getValue())
+                .collect(joiningLines());
     }
 
     /** One line, so that the sections above it stay on the screen. */

@@ -95,6 +95,8 @@ class HealthVerbsTest extends CtlTest {
                 .endsWith("Flag: user_limits, state: enabled\n");
         Map<String, String> terminal = Map.of("LEVERET_SECRET", SECRET, "LEVERET_CTL_TERMINAL", "true");
         assertThat(run(terminal, "cluster_status").out())
+                .contains("Node: rabbit1@localhost, amqp 5672")
+                .doesNotContain("purpose:")
                 .endsWith("Feature flags\n\n1 of 1 are enabled. list_feature_flags lists them.\n");
         assertThat(run(terminal, "cluster_status", "--formatter", "json").out()).contains("user_limits");
         assertThat(run("cluster_status", "--formatter", "json").out())
