@@ -154,7 +154,7 @@ groups:
 
       - alert: LeveretMemoryAlarm
         expr: >-
-          rabbitmq_alarms_memory_used_watermark == 1
+          rabbitmq_alarms_memory_used_watermark == 1 unless on (job, instance) leveret_problems{kind="witness_alarm"} > 0
           or on (job, instance) max without (kind, severity, cause) (leveret_problems{kind="memory_alarm"}) > 0
         for: 1m
         labels: {severity: critical, problem: memory_alarm}
@@ -166,7 +166,7 @@ groups:
 
       - alert: LeveretDiskAlarm
         expr: >-
-          rabbitmq_alarms_free_disk_space_watermark == 1
+          rabbitmq_alarms_free_disk_space_watermark == 1 unless on (job, instance) leveret_problems{kind="witness_alarm"} > 0
           or on (job, instance) max without (kind, severity, cause) (leveret_problems{kind="disk_alarm"}) > 0
         for: 0m
         labels: {severity: critical, problem: disk_alarm}
@@ -209,6 +209,17 @@ groups:
           description: >-
             Replace the certificate and its key. The node reloads the files, or logs why it cannot.
             "leveretctl problems" has the evidence. See docs/operating/security.md#tls.
+
+      - alert: LeveretWitnessAlarm
+        expr: >-
+          max without (kind, severity, cause) (leveret_problems{kind="witness_alarm"}) > 0
+        for: 1m
+        labels: {severity: warning, problem: witness_alarm}
+        annotations:
+          summary: "The witness {{ $labels.instance }} is low on memory or disk space"
+          description: >-
+            Give the witness more memory or disk space, or correct the limit, so that it can continue to vote.
+            "leveretctl problems" has the evidence. See docs/operating/clustering.md#two-nodes-and-a-witness.
 
       - alert: LeveretSocketsRunningOut
         expr: >-
