@@ -6,6 +6,7 @@ import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.TemporaryQueues;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
 import io.leveret.node.cluster.placement.PlacementPlanner;
@@ -51,6 +52,23 @@ public record QueueCondition(
 
     public boolean hasLiveMirror() {
         return placement.mirrors().stream().anyMatch(image()::isLive);
+    }
+
+    /** Whether the queue has a replica on the node, or would get one there if the node were running. */
+    public boolean wantsReplicaOn(NodeName node) {
+        if (placement.nodes().contains(node)) {
+            return true;
+        }
+        MirroringPolicy mirroring = mirroring();
+        ClusterNode member = image().node(node);
+        if (mirroring == null || member == null || member.isWitness()) {
+            return false;
+        }
+        return switch (mirroring.mode()) {
+            case ALL -> true;
+            case EXACTLY -> placement.replicas().size() < mirroring.count();
+            case NODES -> mirroring.nodes().contains(node);
+        };
     }
 
     /** Counts the given nodes that are live but not in sync. */

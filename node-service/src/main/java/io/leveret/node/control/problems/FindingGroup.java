@@ -1,6 +1,7 @@
 package io.leveret.node.control.problems;
 
 import io.leveret.model.problem.AffectedObject;
+import io.leveret.model.problem.NextStep;
 import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.problem.ProblemQuery;
 import java.util.ArrayList;
@@ -21,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param count the number of objects, including those that are not listed
  * @param since the earliest known start, of any object
  * @param objects the worst objects, worst first; never empty
+ * @param nextStep what holds for all objects, including those that are not listed
  */
-record FindingGroup(String kind, @Nullable String cause, long count, @Nullable Long since, List<AffectedObject> objects) {
+record FindingGroup(String kind, @Nullable String cause, long count, @Nullable Long since, List<AffectedObject> objects, NextStep nextStep) {
     /** Groups keep this many objects even if fewer are requested, to recognise those that several nodes report. */
     static final int MIN_OBJECTS = 100;
 
@@ -48,7 +50,8 @@ record FindingGroup(String kind, @Nullable String cause, long count, @Nullable L
                     key.cause,
                     distinct.size(),
                     earliest(objects.stream().map(AffectedObject::since).toList()),
-                    List.copyOf(distinct.subList(0, Math.min(distinct.size(), Math.max(MIN_OBJECTS, query.limit()))))));
+                    List.copyOf(distinct.subList(0, Math.min(distinct.size(), Math.max(MIN_OBJECTS, query.limit())))),
+                    sharedStep(key.kind, stepsOf(distinct))));
         });
         return groups;
     }
@@ -59,7 +62,23 @@ record FindingGroup(String kind, @Nullable String cause, long count, @Nullable L
         all.addAll(other.objects);
         List<AffectedObject> distinct = worstOfEach(all);
         long total = count + other.count - (all.size() - distinct.size());
-        return new FindingGroup(kind, cause, total, earliest(Arrays.asList(since, other.since)), distinct);
+        NextStep step = sharedStep(kind, total == distinct.size() ? stepsOf(distinct) : List.of(nextStep, other.nextStep));
+        return new FindingGroup(kind, cause, total, earliest(Arrays.asList(since, other.since)), distinct, step);
+    }
+
+    private static List<NextStep> stepsOf(List<AffectedObject> objects) {
+        return objects.stream().map(AffectedObject::nextStep).toList();
+    }
+
+    /** Returns as much of the first step as all share, or else the kind's general one. */
+    private static NextStep sharedStep(String kind, List<NextStep> steps) {
+        NextStep first = steps.get(0);
+        if (steps.stream().allMatch(first::equals)) {
+            return first;
+        }
+        ProblemKind known = ProblemKind.of(kind);
+        boolean isSameText = steps.stream().allMatch(step -> step.text().equals(first.text()));
+        return NextStep.of(isSameText || known == null ? first.text() : known.nextStep());
     }
 
     private static List<AffectedObject> worstOfEach(List<AffectedObject> objects) {

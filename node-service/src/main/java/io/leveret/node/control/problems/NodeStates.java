@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,12 +57,15 @@ record NodeStates(
                 .toList();
     }
 
-    SafetyAdvice advice() {
+    /** Returns advice that names only these absent members. */
+    SafetyAdvice adviceAbout(List<NodeName> nodes) {
         List<String> down = absent(ProblemKind.NODE_DOWN);
-        List<String> running = absences.keySet().stream()
-                .map(NodeName::value)
-                .filter(node -> !down.contains(node))
-                .toList();
-        return new SafetyAdvice(down, running, List.of(), connectivity.brokenLinks());
+        Map<Boolean, List<String>> byIsDown =
+                nodes.stream().map(NodeName::value).sorted().collect(Collectors.partitioningBy(down::contains));
+        return new SafetyAdvice(
+                byIsDown.getOrDefault(true, List.of()),
+                byIsDown.getOrDefault(false, List.of()),
+                List.of(),
+                connectivity.brokenLinks());
     }
 }

@@ -1,7 +1,6 @@
 package io.leveret.node.control.problems;
 
 import io.leveret.model.problem.AffectedObject;
-import io.leveret.model.problem.NextStep;
 import io.leveret.model.problem.ObjectType;
 import io.leveret.model.problem.Problem;
 import io.leveret.model.problem.ProblemKind;
@@ -97,21 +96,7 @@ final class ProblemRanker {
                 group.count(),
                 group.objects().stream().limit(query.limit()).toList(),
                 isShared && group.count() == group.objects().size() ? worst.evidence() : name + ": " + worst.evidence(),
-                sharedStep(group, kind),
+                group.nextStep(),
                 symptoms);
-    }
-
-    /** Returns as much of the worst object's next step as all objects share, or else the kind's general one. */
-    private static NextStep sharedStep(FindingGroup group, @Nullable ProblemKind kind) {
-        NextStep first = group.objects().get(0).nextStep();
-        List<NextStep> steps = group.objects().stream()
-                .limit(FindingGroup.MIN_OBJECTS)
-                .map(AffectedObject::nextStep)
-                .toList();
-        if (steps.stream().allMatch(first::equals)) {
-            return first;
-        }
-        boolean isSameText = steps.stream().allMatch(step -> step.text().equals(first.text()));
-        return NextStep.of(isSameText || kind == null ? first.text() : kind.nextStep());
     }
 }

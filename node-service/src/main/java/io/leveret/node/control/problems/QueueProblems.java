@@ -20,13 +20,12 @@ import io.leveret.node.control.problems.NodeStates.State;
 import io.leveret.node.control.view.SyncProgress;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,14 +33,9 @@ import org.jspecify.annotations.Nullable;
  * Deterministic. Not thread-safe.
  */
 final class QueueProblems {
-    /** Reasons that only the absence of one of the queue's own nodes can cause. */
-    private static final Set<SafetyReason> REPLICA_REASONS = EnumSet.of(
-            SafetyReason.NO_LEADER, SafetyReason.MIRRORS_AWAY, SafetyReason.NOT_SYNCHRONISED, SafetyReason.SYNCING);
-
     private final NodeStates states;
     private final Map<QueueName, LeaderReport> reports = new HashMap<>();
     private final QueueSafetyClassifier classifier;
-    private final SafetyAdvice advice;
     private final Map<Object, Assessment> assessments = new HashMap<>();
     private final Map<LeaderSkew.Placement, Integer> leaderCounts = new HashMap<>();
 
@@ -58,7 +52,6 @@ final class QueueProblems {
         this.states = states;
         this.classifier =
                 new QueueSafetyClassifier(states.image(), states.connectivity(), states.voters(), states.hasMajority());
-        this.advice = states.advice();
         leaders.forEach(report -> reports.put(QueueName.of(report.vhost(), report.name()), report));
     }
 
@@ -106,8 +99,9 @@ final class QueueProblems {
 
     private Assessment assess(QueueCondition queue, LeaderState leader, boolean isLagging) {
         SafetyReason reason = reasonOf(queue, leader);
-        Absence absence = absenceBehind(queue, reason);
-        ProblemKind cause = causeOf(reason, absence);
+        List<NodeName> absent = absentNodesBehind(queue, reason);
+        Absence absence = absent.isEmpty() || !states.hasMajority() ? null : states.absences().get(absent.get(0));
+        ProblemKind cause = causeOf(queue, reason, absence);
         ProblemKind kind = kindOf(queue, reason, cause != null, isLagging);
         String evidence = "It has " + SafetyAdvice.finding(reason) + ".";
         boolean isMinor = kind == null || kind == ProblemKind.QUEUE_WITHOUT_SPARE;
@@ -120,11 +114,14 @@ final class QueueProblems {
         if (cause == null && reason == SafetyReason.SYNCING && isLagging) {
             cause = states.alarms().get(queue.placement().leader()); // an alarm there holds synchronisation up
         }
-        String step = advice.nextStep(reason);
+        String step = states.adviceAbout(absent).nextStep(reason);
         if (reason == SafetyReason.MESSAGES_AWAY) {
             List<String> nodes = names(queue.nodesWithMissingMessages());
             evidence = "Older messages may exist only on " + String.join(" and ", nodes) + ".";
             step = SafetyAdvice.forMessagesOn(nodes);
+        } else if (reason == SafetyReason.LEADER_PAUSED && cause == ProblemKind.DISK_HANGING) {
+            evidence = "The disk of its leader is not responding.";
+            step = "Check the disk of " + absent.get(0) + ".";
         } else if (queue.placement().isStuckLeaderless()) {
             evidence = "It has no leader, and no complete replica can return.";
             step = "Start the nodes of its other replicas, or delete the queue and declare it again.";
@@ -146,25 +143,25 @@ final class QueueProblems {
         return reason.verdict().isOutage() ? reason : SafetyReason.NODE_SILENT;
     }
 
-    private @Nullable Absence absenceBehind(QueueCondition queue, SafetyReason reason) {
-        if (reason == SafetyReason.LEADER_BROKEN || reason == SafetyReason.NO_POLICY || !states.hasMajority()) {
-            return null;
-        }
+    /** Returns the absent nodes that explain the reason, the most relevant first. */
+    private List<NodeName> absentNodesBehind(QueueCondition queue, SafetyReason reason) {
         QueuePlacement placement = queue.placement();
-        List<NodeName> candidates = new ArrayList<>(queue.nodesWithMissingMessages());
-        candidates.addAll(placement.inSync());
-        candidates.addAll(placement.nodes());
-        if (!REPLICA_REASONS.contains(reason)) {
-            candidates.addAll(states.absences().keySet());
-        }
-        return candidates.stream()
-                .map(states.absences()::get)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
+        Predicate<NodeName> isRelevant =
+                switch (reason) {
+                    case LEADER_BROKEN, NO_POLICY -> node -> false;
+                    case LEADER_PAUSED -> placement::isLedBy;
+                    case NO_LEADER, MIRRORS_AWAY, NOT_SYNCHRONISED, SYNCING -> placement.nodes()::contains;
+                    case TOO_FEW_IN_SYNC, NO_SPARE_COPY, NO_MIRROR -> queue::wantsReplicaOn;
+                    default -> node -> true;
+                };
+        return Stream.of(queue.nodesWithMissingMessages(), placement.inSync(), placement.nodes(), states.absences().keySet())
+                .flatMap(Collection::stream)
+                .distinct()
+                .filter(isRelevant.and(states.absences()::containsKey))
+                .toList();
     }
 
-    private @Nullable ProblemKind causeOf(SafetyReason reason, @Nullable Absence absence) {
+    private @Nullable ProblemKind causeOf(QueueCondition queue, SafetyReason reason, @Nullable Absence absence) {
         if (reason == SafetyReason.NO_MAJORITY) {
             return ProblemKind.NO_MAJORITY;
         } else if (reason == SafetyReason.LEADER_UNREACHABLE || reason == SafetyReason.LINK_BROKEN) {
@@ -172,10 +169,11 @@ final class QueueProblems {
         } else if (absence != null) {
             return absence.state().kind;
         }
+        NodeName leader = queue.placement().leader();
         boolean isCutOff = reason == SafetyReason.TOO_FEW_IN_SYNC
-                || reason == SafetyReason.SYNCING
-                || reason == SafetyReason.NOT_SYNCHRONISED;
-        return isCutOff && !states.connectivity().brokenLinks().isEmpty() ? ProblemKind.LINK_BROKEN : null;
+                && leader != null
+                && states.connectivity().partitionedFrom(leader).stream().anyMatch(queue::wantsReplicaOn);
+        return isCutOff ? ProblemKind.LINK_BROKEN : null;
     }
 
     private static @Nullable ProblemKind kindOf(

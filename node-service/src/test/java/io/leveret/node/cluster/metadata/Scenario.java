@@ -26,11 +26,11 @@ import java.util.stream.Collectors;
 public final class Scenario {
     static final VhostName V = new VhostName("v");
 
-    ClusterImage image = ClusterImage.EMPTY;
+    public ClusterImage image = ClusterImage.EMPTY;
     ClusterDelta delta = ClusterDelta.NONE;
     private long index;
 
-    Scenario() {
+    public Scenario() {
         apply(new ClusterCommand.Define(new DefinitionChange.PutVhost(new VhostDefinition(V, "", List.of()))));
     }
 
@@ -49,7 +49,7 @@ public final class Scenario {
         return applied.outcome();
     }
 
-    Outcome up(String node, long boot) {
+    public Outcome up(String node, long boot) {
         return up(node, boot, 0, Set.of());
     }
 
@@ -58,7 +58,7 @@ public final class Scenario {
                 new ClusterCommand.NodeUp(n(node), boot, new UUID(node.charAt(0), store), NodeRole.BROKER, corrupt));
     }
 
-    Outcome down(String node, long boot) {
+    public Outcome down(String node, long boot) {
         return apply(new ClusterCommand.NodeDown(n(node), boot));
     }
 
@@ -66,12 +66,12 @@ public final class Scenario {
         return apply(new ClusterCommand.NodeLeaving(n(node), boot));
     }
 
-    void policy(Map<String, Object> keys) {
+    public void policy(Map<String, Object> keys) {
         apply(new ClusterCommand.Define(
                 new DefinitionChange.PutPolicy(new PolicyDefinition(V, "p", ".*", ApplyTo.QUEUES, 0, keys))));
     }
 
-    Outcome declare(String queue, boolean isDurable, String... nodes) {
+    public Outcome declare(String queue, boolean isDurable, String... nodes) {
         return apply(new ClusterCommand.Declare(
                 new DefinitionChange.DeclareQueue(
                         new QueueDefinition(q(queue), isDurable, false, false, Map.of()), null),
@@ -89,7 +89,7 @@ public final class Scenario {
         return Objects.requireNonNull(image.placement(q(name)), () -> "no queue " + name);
     }
 
-    Outcome open(String name) {
+    public Outcome open(String name) {
         QueuePlacement queue = queue(name);
         return apply(
                 new ClusterCommand.Open(List.of(new ClusterCommand.Open.Step(queue.incarnation(), queue.epoch()))));
@@ -107,7 +107,7 @@ public final class Scenario {
                 Objects.requireNonNull(queue.replica(n(node))).generation());
     }
 
-    Outcome join(String name, String node) {
+    public Outcome join(String name, String node) {
         return apply(new ClusterCommand.Join(List.of(joinStep(name, node))));
     }
 
@@ -136,7 +136,7 @@ public final class Scenario {
                 new ClusterCommand.Rebuild.Step(queue.incarnation(), n(node), queue.epoch(), replica.generation()))));
     }
 
-    Outcome add(String name, String node) {
+    public Outcome add(String name, String node) {
         QueuePlacement queue = queue(name);
         return apply(new ClusterCommand.AddReplica(
                 List.of(new ClusterCommand.AddReplica.Step(queue.incarnation(), n(node), queue.version()))));

@@ -117,6 +117,17 @@ class ProblemRankerTest {
                 .isEqualTo(NextStep.of("Purge it."));
     }
 
+    @Test
+    void anObjectBeyondTheListedOnesAlsoRemovesTheCommand() {
+        Finding[] findings = IntStream.rangeClosed(0, FindingGroup.MIN_OBJECTS)
+                .mapToObj(i -> queue(NO_CONSUMER, "q" + i)
+                        .weight(i)
+                        .nextStep(NextStep.run("Close it.", "close_connection", i == 0 ? "rare" : "common")))
+                .toArray(Finding[]::new);
+
+        assertThat(rank(ProblemQuery.ALL, findings).get(0).nextStep()).isEqualTo(NextStep.of("Close it."));
+    }
+
     private static Finding queue(ProblemKind kind, String name) {
         return Finding.ofQueue(kind, QueueName.of("/", name), "Evidence.");
     }
