@@ -2,6 +2,7 @@ package io.leveret.admin.overview;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.leveret.admin.cluster.ClusterState;
 import io.leveret.admin.web.page.PageFrame;
 import io.leveret.admin.web.text.Paths;
 import io.leveret.model.problem.AffectedObject;
@@ -24,12 +25,15 @@ final class ProblemLinks {
         if (kind == null) {
             return null;
         }
+        // The queue list shows only the worst verdict, so an alarm or a pause would change what these filters select.
+        ClusterState cluster = frame.cluster();
+        boolean isMasked = !cluster.hasMajority() || !cluster.paused().isEmpty() || !cluster.alarmed().isEmpty();
         return switch (kind) {
-            case QUEUE_DOWN -> "/queues?safety=down";
-            case QUEUE_BLOCKED -> "/queues?safety=blocked";
+            case QUEUE_DOWN -> isMasked ? null : "/queues?safety=down";
+            case QUEUE_BLOCKED -> isMasked ? null : "/queues?safety=blocked";
             case QUEUE_INCOMPLETE -> "/queues?reason=messages_away";
-            case QUEUE_AT_RISK -> "/queues?safety=at_risk";
-            case QUEUE_NOT_MIRRORED -> "/queues?safety=one_copy";
+            case QUEUE_AT_RISK -> isMasked ? null : "/queues?safety=at_risk";
+            case QUEUE_NOT_MIRRORED -> isMasked ? null : "/queues?safety=one_copy";
             case MIRRORS_SYNCING -> "/queues?mirror=syncing";
             case QUEUE_PAUSED -> "/queues?deliveries=paused";
             case NO_CONSUMER, STUCK_CONSUMER, REDELIVERY_LOOP, GROWING, DEAD_LETTERS_BLOCKED ->

@@ -60,6 +60,18 @@ class ProblemPagesTest extends AdminTest {
     }
 
     @Test
+    void noEntryLinksToAFilterThatAnAlarmHasEmptied() throws Exception {
+        NODE.shows(
+                "/nodes",
+                List.of(Samples.alarmed(Samples.N1), Samples.node(Samples.N2, true), Samples.node(Samples.N3, true)));
+        Problems.show(NODE, problem(ProblemKind.QUEUE_AT_RISK, 2, queue("a", null), queue("b", null)));
+
+        assertThat(page("guest", "/"))
+                .contains("class=\"title\" href=\"/problems?kind=queue_at_risk\"")
+                .doesNotContain("safety=at_risk");
+    }
+
+    @Test
     void notesAreFoldedAndLeaveTheClusterHealthy() throws Exception {
         Problems.show(NODE, problem(ProblemKind.QUEUE_NOT_MIRRORED, 1, queue("plain", null)));
 
