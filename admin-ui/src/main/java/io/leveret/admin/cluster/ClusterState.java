@@ -13,15 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Immutable snapshot of the nodes' states and the resulting health of the cluster. */
 public final class ClusterState {
-    /**
-     * The outage of a node, as observed by this admin process.
-     *
-     * @param leaderCount number of queues that the node led; null if this admin did not see it go down
-     */
-    public record Outage(Instant noticedAt, @Nullable Integer leaderCount) {}
-
     private final List<NodeView> nodes;
-    private final Map<String, Outage> outages;
+    private final Map<String, Instant> downSince;
     private final List<String> down;
     private final List<String> paused;
     private final List<String> alarmed;
@@ -29,10 +22,10 @@ public final class ClusterState {
     private final Map<String, String> shortNames;
     private final boolean hasMajority;
 
-    /** Creates a snapshot. {@code outages} is keyed by node name. */
-    public ClusterState(List<NodeView> nodes, Map<String, Outage> outages) {
+    /** @param downSince by node name, when this admin saw the node go down */
+    public ClusterState(List<NodeView> nodes, Map<String, Instant> downSince) {
         this.nodes = List.copyOf(nodes);
-        this.outages = Map.copyOf(outages);
+        this.downSince = Map.copyOf(downSince);
         this.down = names(nodes, node -> !node.isRunning());
         this.paused = names(nodes, node -> node.isRunning() && !isServing(node));
         this.alarmed = names(nodes, ClusterState::hasAlarm);
@@ -91,9 +84,9 @@ public final class ClusterState {
         return down.isEmpty() && paused.isEmpty() && alarmed.isEmpty() && brokenLinks.isEmpty();
     }
 
-    /** Returns the node's outage, or null if the node is running. */
-    public @Nullable Outage outage(String node) {
-        return outages.get(node);
+    /** Returns null if the node is running, or if this admin did not see it go down. */
+    public @Nullable Instant downSince(String node) {
+        return downSince.get(node);
     }
 
     private static List<String> names(List<NodeView> nodes, Predicate<NodeView> filter) {

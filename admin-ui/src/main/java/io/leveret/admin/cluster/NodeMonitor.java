@@ -85,23 +85,21 @@ public class NodeMonitor {
 
     private synchronized ClusterState updateState(List<NodeView> nodes) {
         Instant now = clock.instant();
-        Map<String, Integer> leaderCounts = new HashMap<>();
-        if (lastRead.plus(MAX_POLL_GAP).isAfter(now)) {
-            lastState.nodes().forEach(node -> leaderCounts.put(node.name(), node.leaders()));
-        }
-        Map<String, ClusterState.Outage> outages = new HashMap<>();
+        List<NodeView> recent = lastRead.plus(MAX_POLL_GAP).isAfter(now) ? lastState.nodes() : List.of();
+        Map<String, Instant> downSince = new HashMap<>();
         for (NodeView node : nodes) {
-            if (!node.isRunning()) {
-                ClusterState.Outage previous = lastState.outage(node.name());
-                if (previous == null && leaderCounts.containsKey(node.name())) {
-                    observations.addLast(new Observation(new Failure(node.name(), now), lastRead));
-                }
-                outages.put(
-                        node.name(),
-                        previous != null ? previous : new ClusterState.Outage(now, leaderCounts.get(node.name())));
+            String name = node.name();
+            Instant since = lastState.downSince(name);
+            if (node.isRunning()) {
+                continue;
+            } else if (since != null) {
+                downSince.put(name, since);
+            } else if (recent.stream().anyMatch(last -> last.isRunning() && last.name().equals(name))) {
+                observations.addLast(new Observation(new Failure(name, now), lastRead));
+                downSince.put(name, now);
             }
         }
-        lastState = new ClusterState(nodes, outages);
+        lastState = new ClusterState(nodes, downSince);
         lastRead = now;
         if (lastState.hasMajority()) {
             nodes.forEach(this::reviewFailures);

@@ -9,6 +9,7 @@ import io.leveret.model.view.ReplicationView;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.SafetyView;
 import io.leveret.model.view.Verdict;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -67,10 +68,8 @@ public record QueueSafety(QueueView queue, List<ReplicaView> replicas, ClusterSt
     private static ReplicaView withObservedState(ReplicaView replica, ClusterState cluster) {
         String node = replica.node();
         if (cluster.down().contains(node)) {
-            ClusterState.Outage outage = cluster.outage(node);
-            Long since = outage == null || outage.leaderCount() == null
-                    ? null
-                    : outage.noticedAt().toEpochMilli();
+            Instant noticedAt = cluster.downSince(node);
+            Long since = noticedAt == null ? null : noticedAt.toEpochMilli();
             return new ReplicaView(node, replica.role(), ReplicaView.State.DOWN, false, false, null, null, since, null);
         }
         if (cluster.paused().contains(node) || !cluster.hasMajority()) {

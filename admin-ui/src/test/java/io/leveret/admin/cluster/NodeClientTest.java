@@ -208,13 +208,13 @@ class NodeClientTest {
                         Samples.node(Samples.N3, false)));
         NodeMonitor watch =
                 new NodeMonitor(client(FakeNode.SECRET, first.address(), second.address()), Clock.systemUTC());
-        assertThat(watch.read().outage(Samples.N1).leaderCount()).isNull();
+        assertThat(watch.read().downSince(Samples.N1)).isNull();
         watch.poll();
         ClusterState state = watch.read();
         assertThat(state.hasMajority()).isTrue();
-        assertThat(state.outage(Samples.N1)).isNull();
-        assertThat(state.outage(Samples.N3).leaderCount()).isEqualTo(1);
-        assertThat(watch.read().outage(Samples.N3)).isEqualTo(state.outage(Samples.N3));
+        assertThat(state.downSince(Samples.N1)).isNull();
+        assertThat(state.downSince(Samples.N3)).isNotNull();
+        assertThat(watch.read().downSince(Samples.N3)).isEqualTo(state.downSince(Samples.N3));
     }
 
     @Test
