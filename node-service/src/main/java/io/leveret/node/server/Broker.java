@@ -207,14 +207,18 @@ final class Broker implements MemberCommands.OpenBroker {
             healer = new PartitionHealer(store, transport, components.peerLinks, components.timeline, loops.next());
             addOptionalProtocols(handshakePool, tls);
             stallHandler = new DiskStallHandler(store, components.alarms);
-            if (!config.isSafeMode()) { // safe mode skips events, because routing them uses bindings and policies
-                store.setOwnChangeListener(new DefinitionEvents(components.events, eventPool)::onChanged);
-            }
+            publishDefinitionEvents(eventPool);
             isInitialized = true;
         } finally {
             if (!isInitialized) {
                 resources.close();
             }
+        }
+    }
+
+    private void publishDefinitionEvents(WorkerPool eventPool) {
+        if (!config.isSafeMode()) { // safe mode skips events, because routing them uses bindings and policies
+            store.setOwnChangeListener(new DefinitionEvents(components.events, eventPool)::onChanged);
         }
     }
 

@@ -190,17 +190,12 @@ final class BrokerComponents {
         MemoryWaitLogger.start(pool, clients.connections(), loops.all().get(0));
         usage.listenTo(transport, loops.next(), clients.connections());
         clients.connections().pruneDeletedExchanges(store);
-        SafetyLog.start(
-                store,
-                queue -> replicas.status(queue).thenApply(status -> status == null ? 0 : status.leaderMissingCount()),
-                loops.all().get(0));
+        startSafetyLog();
         store.addListener(new ConnectionEvictor(clients.connections(), store));
         memoryMonitor = resources.add(new MemoryMonitor());
         alarms = new ClusterAlarms(config.nodeName(), loops.next(), clients.connections(), replicas);
         events = new BrokerEvents(store, clock, vhosts::publishEvent);
-        clients.connections().publishEvents(events);
-        alarms.publishEvents(events);
-        alarms.recordTo(timeline);
+        connectEvents();
         bridges = resources.add(newBridges());
         moves = newMoves(resources);
         resources.add(links);
@@ -212,6 +207,20 @@ final class BrokerComponents {
         controlExecutor = loops.next();
         definitions = connectDefinitions();
         problems = new ProblemCollector(clusterView(peerClient), leaders, timeline, clock);
+    }
+
+    private void connectEvents() {
+        clients.connections().publishEvents(events);
+        alarms.publishEvents(events);
+        alarms.recordTo(timeline);
+    }
+
+    private void startSafetyLog() {
+        LocalReplicas replicas = deps.replicas();
+        SafetyLog.start(
+                deps.store(),
+                queue -> replicas.status(queue).thenApply(status -> status == null ? 0 : status.leaderMissingCount()),
+                deps.loops().all().get(0));
     }
 
     private void shareHeap() {

@@ -209,6 +209,10 @@ final class ClusterStatus {
             printSection("Incomplete queues", SafetyVerbs.formatIncompleteQueues(incompleteQueues));
         }
         printQueues();
+        printFeatures();
+    }
+
+    private void printFeatures() {
         call.print("Feature flags\n");
         if (call.isTerminal()) {
             call.print(summarizeFeatures());

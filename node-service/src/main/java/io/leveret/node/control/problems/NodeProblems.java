@@ -76,7 +76,7 @@ final class NodeProblems {
             case STOPPED -> addDown(node, absence, "It was stopped.");
             case SILENT -> addDown(node, absence, "It does not respond, but is not yet recorded as down.");
             case PAUSED -> addPaused(name);
-            case DISK_HANGING -> {} // the node reports that itself
+            default -> {} // a node reports its hanging disk itself
         }
     }
 

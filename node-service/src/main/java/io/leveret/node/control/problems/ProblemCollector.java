@@ -13,6 +13,7 @@ import io.leveret.node.control.spi.LocalLeaders;
 import io.leveret.node.control.timeline.Timeline;
 import io.leveret.node.control.view.ClusterView;
 import io.leveret.node.control.view.ClusterView.Selection;
+import io.leveret.node.runtime.FaultIsolation;
 import io.leveret.node.runtime.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,13 +156,11 @@ public final class ProblemCollector {
     }
 
     private boolean runIsolated(Runnable task) {
-        try {
-            task.run();
-            return true;
-        } catch (RuntimeException e) {
-            sourceFailures.report("the list of problems is incomplete: {}", e.toString());
-            return false;
+        Throwable failure = FaultIsolation.runCatching(task);
+        if (failure != null) {
+            sourceFailures.report("the list of problems is incomplete: {}", failure.toString());
         }
+        return failure == null;
     }
 
     private int countSilences(ProblemQuery query) {
