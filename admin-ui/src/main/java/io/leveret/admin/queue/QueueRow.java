@@ -204,7 +204,7 @@ public record QueueRow(QueueSafety safety, InstantSource clock) {
 
     /** Describes how safe the queue is and, if there is a problem, its impact and remedy. */
     public String sentence() {
-        String finding = "This queue has " + Verdicts.finding(safety.reason(), List.of(safety));
+        String finding = "This queue has " + Verdicts.finding(safety, safety.reason());
         return switch (safety.verdict()) {
             case SAFE ->
                 "The queue stays available and keeps its confirmed messages without any one node: " + replicasInSync()
@@ -230,8 +230,8 @@ public record QueueRow(QueueSafety safety, InstantSource clock) {
         SafetyReason missing = SafetyReason.MESSAGES_AWAY;
         return safety.reason() == missing || !safety.reasons().contains(missing)
                 ? ""
-                : "It also has " + Verdicts.finding(missing, List.of(safety)) + ". "
-                        + Advice.of(missing, List.of(safety));
+                : "It also has " + Verdicts.finding(safety, missing) + ". "
+                        + Advice.of(safety, missing);
     }
 
     public Pill state() {

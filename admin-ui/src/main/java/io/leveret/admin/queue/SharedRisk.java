@@ -4,6 +4,7 @@ import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.page.Pill;
 import io.leveret.admin.web.page.Verdicts;
+import io.leveret.model.problem.SafetyAdvice;
 import io.leveret.model.view.SafetyReason;
 import java.util.List;
 import java.util.TreeMap;
@@ -30,7 +31,7 @@ public record SharedRisk(SafetyReason reason, List<QueueSafety> queues) {
     }
 
     public String sentence() {
-        return queues.size() + " queues on this page have " + Verdicts.finding(reason, queues) + ". "
-                + Advice.of(reason, queues);
+        return queues.size() + " queues on this page have " + SafetyAdvice.finding(reason) + ". "
+                + Advice.of(reason, queues.get(0).cluster());
     }
 }

@@ -5,7 +5,6 @@ import io.leveret.model.control.WhatIf.Effect;
 import io.leveret.model.problem.SafetyAdvice;
 import io.leveret.model.view.ReplicaView;
 import io.leveret.model.view.SafetyReason;
-import java.util.List;
 import java.util.Set;
 
 /** Refines {@link SafetyAdvice} with the state of a queue's replicas, for the pages that show single queues. */
@@ -17,25 +16,7 @@ public final class Advice {
         return of(safety, safety.reason());
     }
 
-    /** Returns the advice for queues that are all unsafe for the given reason. */
-    public static String of(SafetyReason reason, List<QueueSafety> queues) {
-        QueueSafety first = queues.get(0);
-        if (reason == SafetyReason.MESSAGES_AWAY) {
-            return SafetyAdvice.forMessagesOn(nodesWithMissingMessages(queues));
-        }
-        return queues.size() == 1 && first.count() == 1 ? of(first, reason) : of(reason, first.cluster());
-    }
-
-    /** Returns the absent nodes that may hold messages which the current queue leaders lack. */
-    public static List<String> nodesWithMissingMessages(List<QueueSafety> queues) {
-        return queues.stream()
-                .flatMap(queue -> queue.messagesOn().stream())
-                .distinct()
-                .sorted()
-                .toList();
-    }
-
-    private static String of(QueueSafety safety, SafetyReason reason) {
+    public static String of(QueueSafety safety, SafetyReason reason) {
         ReplicaView leader = safety.leader();
         String fallback = of(reason, safety.cluster());
         return switch (reason) {
@@ -60,7 +41,7 @@ public final class Advice {
     }
 
     /** Returns the general advice for a reason, independent of any particular queue. */
-    private static String of(SafetyReason reason, ClusterState cluster) {
+    public static String of(SafetyReason reason, ClusterState cluster) {
         return new SafetyAdvice(cluster.down(), cluster.paused(), cluster.alarmed(), cluster.brokenLinks())
                 .nextStep(reason);
     }

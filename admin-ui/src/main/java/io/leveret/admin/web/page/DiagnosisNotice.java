@@ -18,10 +18,6 @@ public record DiagnosisNotice(Diagnosis diagnosis) {
         return diagnosis.isCritical() ? "lost" : "risk";
     }
 
-    public boolean isDown() {
-        return DiagnosisKind.of(diagnosis.kind()) == DiagnosisKind.DOWN;
-    }
-
     public boolean needsRetries() {
         return DiagnosisKind.of(diagnosis.kind()) == DiagnosisKind.REDELIVERY_LOOP;
     }

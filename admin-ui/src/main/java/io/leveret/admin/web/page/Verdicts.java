@@ -1,13 +1,10 @@
 package io.leveret.admin.web.page;
 
-import io.leveret.admin.safety.Advice;
 import io.leveret.admin.safety.QueueSafety;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.problem.SafetyAdvice;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.Verdict;
-import java.util.List;
-import java.util.Objects;
 
 /** The labels and colours for queue safety ratings, such as "Safe" or "At risk", shared by all pages. */
 public final class Verdicts {
@@ -33,21 +30,15 @@ public final class Verdicts {
         return verdict.isOutage() ? "lost" : verdict.isFine() ? "" : "risk";
     }
 
-    /** Returns a phrase that completes "3 queues have" or "This queue has". */
-    public static String finding(SafetyReason reason, List<QueueSafety> queues) {
-        return reason == SafetyReason.MESSAGES_AWAY ? describeMissing(queues) : SafetyAdvice.finding(reason);
-    }
-
-    /** Returns a phrase such as "about 120 older messages only on rabbit1@localhost". */
-    private static String describeMissing(List<QueueSafety> queues) {
-        long known = queues.stream()
-                .mapToLong(queue -> Objects.requireNonNullElse(queue.missingMessages(), 0L) * queue.count())
-                .sum();
-        String nodes = String.join(" and ", Advice.nodesWithMissingMessages(queues));
-        if (known == 0) {
-            return "an unknown number of older messages on " + nodes;
+    /** Returns a phrase that completes "This queue has", such as "about 120 older messages only on rabbit1@host". */
+    public static String finding(QueueSafety safety, SafetyReason reason) {
+        if (reason != SafetyReason.MESSAGES_AWAY) {
+            return SafetyAdvice.finding(reason);
         }
-        return (queues.stream().anyMatch(queue -> queue.missingMessages() == null) ? "at least " : "about ")
-                + Formats.count(known, "older message") + " only on " + nodes;
+        Long missing = safety.missingMessages();
+        String nodes = String.join(" and ", safety.messagesOn());
+        return missing == null || missing == 0
+                ? "an unknown number of older messages on " + nodes
+                : "about " + Formats.count(missing, "older message") + " only on " + nodes;
     }
 }
