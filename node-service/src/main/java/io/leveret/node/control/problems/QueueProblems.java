@@ -239,7 +239,7 @@ final class QueueProblems {
                 placements.add(new LeaderSkew.Placement(key.leader(), key.inSync(), key.hasMirroringPolicy(), count)));
         LeaderSkew.describe(placements)
                 .ifPresent(evidence -> findings.add(Finding.ofCluster(ProblemKind.LEADERS_UNBALANCED, evidence)
-                        .nextStep(NextStep.run(ProblemKind.LEADERS_UNBALANCED.nextStep(), "rebalance"))));
+                        .nextStep(NextStep.run(ProblemKind.LEADERS_UNBALANCED.nextStep(), "rebalance", "--leaders-only"))));
     }
 
     private static List<String> names(List<NodeName> nodes) {
