@@ -57,15 +57,7 @@ public final class ProblemVerbs {
     }
 
     private static void run(Invocation call) {
-        ProblemQuery query = parseQuery(call);
-        if (call.has("vhost")) {
-            // An empty list for a misspelt vhost would look healthy.
-            call.request(VhostOperations.GET.at(call.vhost()).withoutStats())
-                    .bodyOrThrow(CtlException.noVhost(call.vhost()));
-        }
-        JsonNode body = call.request(ProblemOperations.QUERY.at().withBody(query))
-                .bodyOrThrow("Node " + call.node()
-                        + " runs an older release, which cannot list problems. Name an upgraded node with --node");
+        JsonNode body = fetch(call, parseQuery(call));
         ProblemList list = parseList(call, body);
         if (call.isJson()) {
             call.print(body);
@@ -78,6 +70,24 @@ public final class ProblemVerbs {
             throw CtlException.silent(CRITICAL);
         } else if (!list.isHealthy()) {
             throw CtlException.silent(list.isComplete() ? WARNING : UNKNOWN);
+        }
+    }
+
+    private static JsonNode fetch(Invocation call, ProblemQuery query) {
+        try {
+            if (call.has("vhost")) {
+                // An empty list for a misspelt vhost would look healthy.
+                call.request(VhostOperations.GET.at(call.vhost()).withoutStats())
+                        .bodyOrThrow(CtlException.noVhost(call.vhost()));
+            }
+            return call.request(ProblemOperations.QUERY.at().withBody(query))
+                    .bodyOrThrow("Node " + call.node()
+                            + " runs an older release, which cannot list problems. Name an upgraded node with --node");
+        } catch (UsageException brokerStopped) {
+            throw CtlException.error(
+                    UNKNOWN,
+                    "The broker on " + call.node() + " does not run. A node that has just started waits for a majority,"
+                            + " so start the other nodes. After stop_app, run start_app");
         }
     }
 

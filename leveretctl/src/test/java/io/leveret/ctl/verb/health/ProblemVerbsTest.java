@@ -56,6 +56,16 @@ class ProblemVerbsTest extends CtlTest {
     }
 
     @Test
+    void aStoppedBrokerMayBeWaitingForAMajority() {
+        answers.put(QUERY, "503 {\"reason\":\"the broker on this node is stopped\"}");
+
+        Run run = run("problems");
+
+        assertThat(run.status()).isEqualTo(3);
+        assertThat(run.err()).contains("start the other nodes").doesNotContain("Usage");
+    }
+
+    @Test
     void aHealthyClusterTakesOneLine() {
         serve(List.of());
         assertThat(run("problems")).isEqualTo(new Run(0, "OK: no problems.\n", ""));
