@@ -2,6 +2,7 @@ package io.leveret.admin.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.admin.fixture.FakeCluster;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.WithoutBrowserTest;
 import io.leveret.model.control.MissingNodes;
@@ -21,10 +22,11 @@ class ClusterNoticesTest extends WithoutBrowserTest {
     }
 
     @Test
-    void overviewWarnsOfClockSkew() throws Exception {
+    void overviewWarnsOfClockSkewAmongOlderNodes() throws Exception {
+        NODE.off("POST " + FakeCluster.PROBLEMS);
         NODE.shows("/nodes", List.of(node("a@host", 0), node("b@host", -89_996)));
         logIn("guest", "pw");
-        assertThat(get("/").body()).contains("The clocks of the nodes differ by 90 s", "b -90.0 s");
+        assertThat(get("/").body()).contains("data-kind=\"clock_skew\"", "The clocks of the nodes differ");
     }
 
     private static Map<String, Object> node(String name, long offset) {

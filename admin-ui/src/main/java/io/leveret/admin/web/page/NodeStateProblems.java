@@ -1,6 +1,7 @@
 package io.leveret.admin.web.page;
 
 import io.leveret.admin.cluster.ClusterState;
+import io.leveret.model.control.ClockOffsets;
 import io.leveret.model.problem.AffectedObject;
 import io.leveret.model.problem.NextStep;
 import io.leveret.model.problem.Problem;
@@ -13,6 +14,7 @@ import io.leveret.model.view.NodeView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +45,7 @@ final class NodeStateProblems {
                 cluster.brokenLinks().stream()
                         .map(link -> link.node() + " and " + link.peer())
                         .toList();
+            case CLOCK_SKEW -> hasClockSkew(cluster) ? List.of("cluster") : List.of();
             case DISK_HANGING -> nodesWith(cluster, NodeFigures::isDiskHanging);
             case MEMORY_ALARM -> nodesWith(cluster, NodeFigures::isMemoryAlarm);
             case DISK_ALARM -> nodesWith(cluster, NodeFigures::isDiskAlarm);
@@ -51,6 +54,14 @@ final class NodeStateProblems {
             case NODE_DRAINED -> nodes(cluster, NodeView::isDrained);
             default -> List.of();
         };
+    }
+
+    private static boolean hasClockSkew(ClusterState cluster) {
+        List<Long> offsets = cluster.nodes().stream()
+                .map(NodeView::clockOffsetMillis)
+                .filter(Objects::nonNull)
+                .toList();
+        return ClockOffsets.skewMillis(offsets) >= ClockOffsets.WARNING_MILLIS;
     }
 
     private static List<String> nodesWith(ClusterState cluster, Function<NodeFigures, @Nullable Boolean> flag) {
