@@ -5,6 +5,7 @@ import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValues;
 import io.leveret.model.definition.ResolvedSettings;
+import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.view.DiscardCause;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -53,5 +54,10 @@ record CauseResolver(DefinitionsImage image, VhostName vhost, ResolvedSettings s
         return operatorPolicy != null
                 && value.equals(
                         PolicyValues.canonical(operatorPolicy.definition()).get(key.key()));
+    }
+
+    /** Returns the property for which a queue was lost with its node, or null if it is durable or unknown. */
+    static @Nullable DiscardCause ofLoss(@Nullable QueueDefinition queue) {
+        return queue == null || queue.isDurable() ? null : new DiscardCause(DiscardCause.QUEUE, null, "durable", "false");
     }
 }

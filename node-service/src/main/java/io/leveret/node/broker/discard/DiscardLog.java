@@ -3,6 +3,8 @@ package io.leveret.node.broker.discard;
 import io.leveret.model.ExchangeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
+import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.view.DiscardCause;
 import io.leveret.model.view.DiscardView;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.DefinitionsDelta;
@@ -12,6 +14,8 @@ import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.discard.DiscardPage.Omission;
 import io.leveret.node.broker.discard.DiscardRecord.Id;
 import io.leveret.node.broker.discard.DiscardRecord.Subject;
+import io.leveret.node.broker.queue.QueueSettings;
+import io.leveret.node.broker.queue.Removal;
 import io.leveret.node.runtime.NodeClock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -141,7 +145,7 @@ public final class DiscardLog implements DiscardHistory {
         return id;
     }
 
-    private void add(DiscardRecord record) {
+    private synchronized void add(DiscardRecord record) {
         if (!record.hasLapsed(now()) && !isOfDeletedObject(record)) {
             table.merge(record);
         }
@@ -176,7 +180,41 @@ public final class DiscardLog implements DiscardHistory {
         }
     }
 
-    /** Keeps reporting the discards of a queue that nobody asked to delete, unless {@code lastImage} silences them. */
+    /** Reports that a queue of {@code lastImage} was lost with an unknown number of messages, unless that is expected. */
+    public void addUncountedLoss(QueueName name, long incarnation, DefinitionsImage lastImage) {
+        QueueDefinition queue = lastImage.queue(name);
+        if (queue != null && Removal.isRecorded(queue) && DiscardTotals.periodMillis(lastImage, queue, policies) > 0) {
+            DiscardRecord record = uncountedLoss(name, incarnation, CauseResolver.ofLoss(queue), false);
+            if (!isSilenced(record, lastImage)) {
+                add(record);
+            }
+        }
+    }
+
+    /** Withdraws {@link #addUncountedLoss} on all nodes, because the leader has survived and counted the messages. */
+    void withdrawUncountedLoss(QueueName name, long incarnation) {
+        add(uncountedLoss(name, incarnation, null, true));
+    }
+
+    private DiscardRecord uncountedLoss(
+            QueueName name, long incarnation, @Nullable DiscardCause cause, boolean isWithdrawn) {
+        long now = now();
+        return new DiscardRecord(
+                Id.ofUncountedLoss(incarnation),
+                new Subject(
+                        name.vhost().value(),
+                        name.value(),
+                        MessageOutcome.QUEUE_LOST.word(),
+                        false,
+                        QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS),
+                new DiscardRecord.Reading(isWithdrawn ? 2 : 1, isWithdrawn ? 0 : 1, 0, now, now, now, now, cause, null),
+                List.of(),
+                0,
+                true,
+                position);
+    }
+
+    /** Keeps reporting the discards of a deleted queue, unless {@code lastImage} silences them. */
     public synchronized void retainAfterDeletion(long incarnation, DefinitionsImage lastImage) {
         for (DiscardRecord record : table.ofIncarnation(incarnation)) {
             if (record.subject().periodMillis() > 0 && !isSilenced(record, lastImage)) {
@@ -193,7 +231,7 @@ public final class DiscardLog implements DiscardHistory {
                         .isSilenced(subject.vhostName(), subject.name(), reason);
     }
 
-    /** Returns a positive weight for a loss, and a negative one for what is expected or no longer reported. */
+    /** Returns a positive weight for a loss, and a negative one for what is expected, dealt with or no longer reported. */
     private long weigh(DiscardRecord record) {
         DiscardTotals totals = totals();
         DiscardKey key = totals.keyOf(record);
@@ -204,7 +242,9 @@ public final class DiscardLog implements DiscardHistory {
         long count = record.reading().count();
         if (subject.periodMillis() == 0
                 || Expectations.isIntended(key.name(), key.reason(), record.reading().cause(), subject.isTemporary())
-                || (!record.isDeleted() && isSilenced(record, totals.image()))) {
+                || (record.isDeleted()
+                        ? subject.isTemporary() || record.unacknowledged() == 0
+                        : isSilenced(record, totals.image()))) {
             return Long.MIN_VALUE + count;
         }
         boolean isFailure = key.reason() == MessageOutcome.CORRUPT || key.reason() == MessageOutcome.QUEUE_LOST;
@@ -333,9 +373,7 @@ public final class DiscardLog implements DiscardHistory {
     public void restore(DiscardPage page, long ageMillis) {
         long shift = now() - ageMillis - page.now();
         for (DiscardRecord record : page.records()) {
-            synchronized (this) {
-                add(record.shiftedBy(shift));
-            }
+            add(record.shiftedBy(shift));
         }
         synchronized (this) {
             page.omissions().forEach((vhost, omission) -> {

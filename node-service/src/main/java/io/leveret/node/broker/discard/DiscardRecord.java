@@ -41,6 +41,16 @@ public record DiscardRecord(
                 .thenComparingLong(Id::origin)
                 .thenComparingLong(Id::serial);
 
+        /** Returns the id under which every node records that a queue was lost, and its messages were not counted. */
+        static Id ofUncountedLoss(long incarnation) {
+            return new Id(incarnation, 0, 0);
+        }
+
+        /** If true, the record's count is 1 for the queue, or 0 once its leader has counted the messages after all. */
+        boolean isUncountedLoss() {
+            return serial == 0;
+        }
+
         @Override
         public int compareTo(Id other) {
             return ORDER.compare(this, other);

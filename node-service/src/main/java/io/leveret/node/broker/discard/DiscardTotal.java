@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param count the number of discards since the last hour without any
  * @param unacknowledged how many of them no operator has acknowledged
+ * @param hasUncountedLoss whether the queue was also lost with an unknown number of messages, which is not acknowledged
  * @param burst the most unacknowledged discards within about {@link #BURST_MILLIS}, which does not fall as time passes
  * @param isSustained whether accepted messages have been discarded for a diagnosis period, and still are
  * @param isDiagnosed false if the queue's {@code diagnosis-period} is 0
@@ -21,6 +22,7 @@ public record DiscardTotal(
         DiscardKey key,
         long count,
         long unacknowledged,
+        boolean hasUncountedLoss,
         long burst,
         long firstAtMillis,
         long lastAtMillis,
@@ -39,7 +41,7 @@ public record DiscardTotal(
     /** As {@link #isListed}, but regardless of the queue's {@code diagnosis-period}. */
     public boolean isUnexpected(Expectations expectations) {
         // A deleted queue's silences were applied at its deletion. Those of a new queue with its name do not count.
-        return unacknowledged > 0
+        return (unacknowledged > 0 || hasUncountedLoss)
                 && (key.type() == DiscardKey.Type.DELETED_QUEUE
                         || !expectations.isSilenced(key.vhost(), key.name(), key.reason()));
     }

@@ -37,12 +37,15 @@ record DiscardTotals(DefinitionsImage image, ToLongFunction<QueueName> incarnati
                 .orElse(queue);
     }
 
-    /** Returns null if the record is not reported, because it has lapsed or its queue was deleted on request. */
+    /** Returns null if the record is not reported, because it has lapsed, is empty, or was silenced when its queue was deleted. */
     @Nullable
     DiscardKey keyOf(DiscardRecord record) {
         DiscardRecord.Subject subject = record.subject();
         MessageOutcome reason = MessageOutcome.of(subject.reason());
-        if (reason == null || record.hasLapsed(now) || image.vhost(subject.vhostName()) == null) {
+        if (reason == null
+                || record.reading().count() == 0
+                || record.hasLapsed(now)
+                || image.vhost(subject.vhostName()) == null) {
             return null;
         } else if (record.isDeleted()) {
             String name = nameAfterDeletion(subject.name());
@@ -71,19 +74,20 @@ record DiscardTotals(DefinitionsImage image, ToLongFunction<QueueName> incarnati
         Reading latest = records.get(0).reading();
         QueueDefinition queue =
                 key.type() == DiscardKey.Type.QUEUE ? image.queue(new QueueName(key.vhost(), key.name())) : null;
-        long period = queue == null
-                ? subject.periodMillis()
-                : policies.forQueue(image, queue)
-                        .resolve(queue)
-                        .number(PolicyKey.DIAGNOSIS_PERIOD, QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS);
+        long period = queue == null ? subject.periodMillis() : periodMillis(image, queue, policies);
         long count = 0;
         long unacknowledged = 0;
+        boolean hasUncountedLoss = false;
         long firstAt = latest.firstAt();
         long runStart = latest.runStart();
         for (DiscardRecord record : records) {
             Reading reading = record.reading();
-            count += reading.count();
-            unacknowledged += record.unacknowledged();
+            if (record.id().isUncountedLoss()) {
+                hasUncountedLoss |= record.unacknowledged() > 0;
+            } else {
+                count += reading.count();
+                unacknowledged += record.unacknowledged();
+            }
             firstAt = Math.min(firstAt, reading.firstAt());
             if (runStart - reading.lastAt() <= period) {
                 runStart = Math.min(runStart, reading.runStart());
@@ -95,6 +99,7 @@ record DiscardTotals(DefinitionsImage image, ToLongFunction<QueueName> incarnati
                 key,
                 count,
                 unacknowledged,
+                hasUncountedLoss,
                 largestBurst(records),
                 wallMillis - run.windowMillis(),
                 wallMillis - run.idleMillis(),
@@ -103,6 +108,12 @@ record DiscardTotals(DefinitionsImage image, ToLongFunction<QueueName> incarnati
                 subject.isTemporary(),
                 latest.cause(),
                 latest.target());
+    }
+
+    static long periodMillis(DefinitionsImage image, QueueDefinition queue, PolicyMatcherCache policies) {
+        return policies.forQueue(image, queue)
+                .resolve(queue)
+                .number(PolicyKey.DIAGNOSIS_PERIOD, QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS);
     }
 
     /** Adds to the largest burst those that other nodes or leaders had at about the same time. */

@@ -162,18 +162,16 @@ public final class OutcomeRegistry {
         @Override
         public void retainAfterDeletion(MessageOutcome reason, long count, DefinitionsImage lastImage) {
             log.retainAfterDeletion(incarnation, lastImage);
+            if (reason == MessageOutcome.QUEUE_LOST) {
+                log.withdrawUncountedLoss(queue, incarnation);
+            }
             Expectations expectations = new Expectations(lastImage, clock.currentTimeMillis());
             if (count > 0 && !expectations.isSilenced(queue.vhost(), queue.value(), reason)) {
                 String property = lastImage.owner(queue) == null ? "auto_delete" : "exclusive";
                 DiscardCause cause = switch (reason) {
                     case QUEUE_EXPIRED -> findCause(PolicyKey.EXPIRES, null, lastImage);
                     case QUEUE_AUTO_DELETED -> new DiscardCause(DiscardCause.QUEUE, null, property, null);
-                    default -> {
-                        QueueDefinition definition = lastImage.queue(queue);
-                        yield definition == null || definition.isDurable()
-                                ? null
-                                : new DiscardCause(DiscardCause.QUEUE, null, "durable", "false");
-                    }
+                    default -> CauseResolver.ofLoss(lastImage.queue(queue));
                 };
                 String name = DiscardTotals.nameAfterDeletion(queue.value());
                 log.addDeletion(

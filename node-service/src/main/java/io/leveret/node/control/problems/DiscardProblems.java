@@ -88,7 +88,10 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
         MessageOutcome reason = total.key().reason();
         boolean exists = total.key().type() != DiscardKey.Type.DELETED_QUEUE;
         ProblemKind kind = ProblemKind.RECENT_DISCARDS;
-        if (reason == MessageOutcome.CORRUPT || reason == MessageOutcome.QUEUE_LOST) {
+        if (total.hasUncountedLoss() && total.unacknowledged() == 0 && total.cause() != null) {
+            // The queue was not durable, and may have been empty.
+            return new Rated(total, ProblemKind.MESSAGES_LOST, ProblemSeverity.WARNING);
+        } else if (reason == MessageOutcome.CORRUPT || reason == MessageOutcome.QUEUE_LOST) {
             kind = ProblemKind.MESSAGES_LOST;
         } else if (reason.category() == MessageOutcome.Category.DECLINED) {
             boolean isCurrent = exists && now - total.lastAtMillis() < QueueSettings.DEFAULT_DIAGNOSIS_PERIOD_MILLIS;
@@ -124,8 +127,12 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
 
     private static String describe(DiscardTotal total, long now) {
         MessageOutcome reason = total.key().reason();
+        String count = DiagnosisFormat.count(total.unacknowledged(), "message");
+        if (total.hasUncountedLoss()) {
+            count = total.unacknowledged() == 0 ? "an unknown number of messages" : "at least " + count;
+        }
         return (reason.category() == MessageOutcome.Category.DECLINED ? "Refused " : "Discarded ")
-                + DiagnosisFormat.count(total.unacknowledged(), "message")
+                + count
                 + (total.unacknowledged() < total.count() ? " since the acknowledgement" : "")
                 + ", most recently " + DiagnosisFormat.duration(Math.max(0, now - total.lastAtMillis())) + " ago: "
                 + DiagnosisFormat.reason(reason, total.cause(), total.target()) + ".";

@@ -140,6 +140,42 @@ class DiscardLogTest {
     }
 
     @Test
+    void anUncountedLossIsAcknowledgedOnceForAllNodes() {
+        a.loseUncounted("orders");
+        assertThat(a.onlyTotal()).matches(total -> total.hasUncountedLoss() && total.count() == 0);
+        a.log.acknowledge(key -> true);
+        b.loseUncounted("orders");
+        exchangePages();
+        assertThat(List.of(a, b)).noneMatch(node -> node.onlyTotal().hasUncountedLoss());
+
+        a.declare("orders");
+        a.loseUncounted("orders");
+        assertThat(a.onlyTotal().hasUncountedLoss()).isTrue();
+    }
+
+    @Test
+    void aLeaderThatReturnsReplacesTheUnknownCount() {
+        b.loseUncounted("orders");
+        a.loseUncounted("orders").accept(5);
+        exchangePages();
+
+        assertThat(List.of(a.onlyTotal(), b.onlyTotal()))
+                .allMatch(total -> !total.hasUncountedLoss() && total.count() == 5);
+    }
+
+    @Test
+    void acknowledgedLossesOfDeletedQueuesDoNotEvictANewOne() {
+        for (int i = 0; i < 1_000; i++) {
+            a.declare("lost-" + i);
+            a.loseUncounted("lost-" + i);
+        }
+        a.log.acknowledge(key -> true);
+        a.discard("orders", 10);
+
+        assertThat(a.counts()).containsEntry("queue orders maxlen", 10L);
+    }
+
+    @Test
     void aNewQueueOrExchangeInheritsNothing() {
         ExchangeName exchange = new ExchangeName(LogNode.VHOST, "amq.direct");
         a.discard("orders", 1);

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
 /** A node's discard log with its own clocks and metadata. Nodes that apply the same changes have the same positions. */
@@ -123,6 +124,17 @@ final class LogNode implements NodeClock {
         DefinitionsImage lastImage = image;
         apply(new DefinitionChange.DeleteQueue(new QueueName(VHOST, queue)));
         recorder.retainAfterDeletion(reason, count, lastImage);
+    }
+
+    /** Loses a queue whose leader has crashed or is cut off. Returns that leader's late report of its length. */
+    LongConsumer loseUncounted(String queue) {
+        QueueName name = new QueueName(VHOST, queue);
+        OutcomeRecorder recorder = recorder(queue);
+        long incarnation = incarnations.get(name);
+        DefinitionsImage lastImage = image;
+        apply(new DefinitionChange.DeleteQueue(name));
+        log.addUncountedLoss(name, incarnation, lastImage);
+        return count -> recorder.retainAfterDeletion(MessageOutcome.QUEUE_LOST, count, lastImage);
     }
 
     private OutcomeRecorder recorder(String queue) {

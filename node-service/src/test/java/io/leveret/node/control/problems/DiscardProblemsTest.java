@@ -34,7 +34,7 @@ class DiscardProblemsTest {
     private DiscardTotal total(DiscardKey key, long count, long burst, long idleSeconds, boolean isSustained) {
         long last = clock.currentTimeMillis() - idleSeconds * 1_000;
         DiscardCause cause = new DiscardCause(DiscardCause.POLICY, "caps", "max-length", "10");
-        return new DiscardTotal(key, count, count, burst, last - HOUR, last, isSustained, true, false, cause, null);
+        return new DiscardTotal(key, count, count, false, burst, last - HOUR, last, isSustained, true, false, cause, null);
     }
 
     private static DiscardKey key(DiscardKey.Type type, String name, MessageOutcome reason) {
@@ -71,7 +71,7 @@ class DiscardProblemsTest {
         long now = clock.currentTimeMillis();
         DiscardKey undiagnosed = key(DiscardKey.Type.QUEUE, "jobs", MessageOutcome.REJECTED);
         List<DiscardTotal> totals = List.of(
-                new DiscardTotal(undiagnosed, 1, 1, 1, now, now, false, false, false, null, null),
+                new DiscardTotal(undiagnosed, 1, 1, false, 1, now, now, false, false, false, null, null),
                 total(key(DiscardKey.Type.QUEUE, "occasional", MessageOutcome.REJECTED), 1, 1, 200, false),
                 total(key(DiscardKey.Type.QUEUE, "past", MessageOutcome.EXPIRED), 1, 1, 301, false),
                 total(key(DiscardKey.Type.QUEUE, "acknowledged", MessageOutcome.MAXLEN), 0, 0, 0, true),

@@ -337,6 +337,16 @@ class MessageOutcomesTest {
     }
 
     @Test
+    void discardsOutliveARequestedDeletionAndANewQueueOfTheName() throws Exception {
+        fill("redeployed", Map.of("x-max-length", 2), 3);
+        channel.queueDelete("redeployed");
+        fill("redeployed", Map.of(), 0);
+
+        awaitDeletedQueue("redeployed", tuple("maxlen", 1L, "argument x-max-length = 2"));
+        assertThat(discards("redeployed")).isEmpty();
+    }
+
+    @Test
     void deletedQueuesWithGeneratedNamesAreSummed() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setPort(node.amqpPort);

@@ -83,9 +83,11 @@ public final class MessageLedger {
     void onQueueDeleted(MessageOutcome outcome, DefinitionsImage lastImage) {
         long count = deps.state().live().count();
         add(outcome, count);
-        if (recorder != null && outcome.category() == MessageOutcome.Category.DISCARDED && periodMillis() > 0) {
+        if (recorder != null && periodMillis() > 0) {
             meters.forEach(recorder::flush);
-            recorder.retainAfterDeletion(outcome, count, lastImage);
+            // The messages of a requested deletion are recorded in the timeline.
+            boolean isDiscard = outcome.category() == MessageOutcome.Category.DISCARDED;
+            recorder.retainAfterDeletion(outcome, isDiscard ? count : 0, lastImage);
         }
     }
 

@@ -123,6 +123,7 @@ public final class DiagnosisResource {
         Expectations expectations = new Expectations(resources.store().image(), now);
         List<DiscardSummary> items = snapshot.totals().stream()
                 .filter(total -> query.includes(total.key().vhost().value()) && total.isListed(expectations))
+                .filter(total -> total.unacknowledged() > 0) // a summary cannot express an unknown count
                 .map(total -> summary(total, now))
                 .sorted(DiscardSummary.WORST_FIRST)
                 .limit(query.limit())
