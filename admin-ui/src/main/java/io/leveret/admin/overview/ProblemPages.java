@@ -12,6 +12,7 @@ import io.leveret.admin.web.page.ProblemCache;
 import io.leveret.admin.web.page.ProblemSummary;
 import io.leveret.admin.web.text.Formats;
 import io.leveret.model.api.DiscardOperations;
+import io.leveret.model.api.Operation;
 import io.leveret.model.control.DiagnosisQuery;
 import io.leveret.model.control.DiscardAcknowledgement;
 import io.leveret.model.problem.ObjectType;
@@ -86,16 +87,17 @@ class ProblemPages {
             RedirectAttributes flash) {
         NoAccessException.requireVhostAccess(frame.user(), in);
         boolean isExchange = ObjectType.EXCHANGE.word().equals(fields.get("type"));
-        String reason = fields.getOrDefault("reason", "");
+        Operation.Call<Void> call = ObjectType.VHOST.word().equals(fields.get("type"))
+                ? DiscardOperations.ACKNOWLEDGE_VHOST.at(in)
+                : DiscardOperations.acknowledge(in, isExchange, name);
         try {
-            commands.apply(DiscardOperations.acknowledge(in, isExchange, name)
-                    .withBody(new DiscardAcknowledgement(reason.isEmpty() ? null : reason)));
+            commands.apply(call.withBody(new DiscardAcknowledgement(fields.get("reason"), fields.get("kind"))));
             flash.addFlashAttribute("done", "Acknowledged for " + Formats.exchange(name) + ". New losses are listed again.");
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute(
                     "refused",
                     e.status() == 404
-                            ? "There is nothing to acknowledge, or the nodes need the upgrade to release 1.4.0."
+                            ? "The entry has ended or changed, or the nodes need the upgrade to release 1.4.0."
                             : FormAction.toSentence(e.error().reason()));
         }
         return "discards".equals(fields.get("from")) ? "redirect:/discards" : "redirect:/";

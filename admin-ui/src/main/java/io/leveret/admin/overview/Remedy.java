@@ -21,9 +21,14 @@ import org.jspecify.annotations.Nullable;
  * @param fields the fields that a button posts to {@code path}; empty for a link
  */
 public record Remedy(String label, String path, Map<String, String> fields) {
+    private static final int MAX_VHOST_BUTTONS = 3;
+
     /** Returns the remedies that apply to all objects of a problem together. */
     static List<Remedy> forAll(Problem problem, PageFrame frame) {
-        if (problem.hasKind(ProblemKind.QUEUE_NOT_MIRRORED) && frame.isPolicymaker()) {
+        ProblemKind kind = ProblemKind.of(problem.kind());
+        if (kind != null && kind.isAcknowledgeable() && problem.count() > 1) {
+            return acknowledgeAll(kind, problem, frame);
+        } else if (problem.hasKind(ProblemKind.QUEUE_NOT_MIRRORED) && frame.isPolicymaker()) {
             return List.of(link("Add a policy", "/policies#edit"));
         } else if (!frame.isAdministrator()) {
             return List.of();
@@ -70,10 +75,9 @@ public record Remedy(String label, String path, Map<String, String> fields) {
                     remedies.add(link("Review its settings", Paths.queue(vhost, name) + "#pol-h"));
                 }
             }
-            case MESSAGES_LOST, LARGE_DISCARD, RECENT_DISCARDS -> remedies.add(acknowledge(object, ""));
-            case MESSAGES_REMOVED -> {
-                if (object.reason() != null) {
-                    remedies.add(acknowledge(object, object.reason()));
+            case MESSAGES_LOST, LARGE_DISCARD, RECENT_DISCARDS, MESSAGES_REMOVED -> {
+                if (!object.hasType(ObjectType.VHOST)) {
+                    remedies.add(acknowledge("Acknowledge", kind, vhost, object.type(), object.name()));
                 }
             }
             default -> {}
@@ -86,13 +90,24 @@ public record Remedy(String label, String path, Map<String, String> fields) {
         return remedies;
     }
 
-    /** An empty reason stands for all reasons, which the evidence of an object lists. */
-    private static Remedy acknowledge(AffectedObject object, String reason) {
-        String vhost = String.valueOf(object.vhost());
+    private static List<Remedy> acknowledgeAll(ProblemKind kind, Problem problem, PageFrame frame) {
+        return problem.objects().stream()
+                .map(object -> String.valueOf(object.vhost()))
+                .distinct()
+                .limit(MAX_VHOST_BUTTONS)
+                .map(vhost -> acknowledge(
+                        "Acknowledge all" + (frame.isWithVhosts() ? " in " + vhost : ""),
+                        kind,
+                        vhost,
+                        ObjectType.VHOST.word(),
+                        vhost))
+                .toList();
+    }
+
+    /** With the kind, a stale page cannot acknowledge a loss that has since become worse. */
+    private static Remedy acknowledge(String label, ProblemKind kind, String vhost, String type, String name) {
         return new Remedy(
-                "Acknowledge",
-                "/discards/acknowledge",
-                Map.of("in", vhost, "name", object.name(), "type", object.type(), "reason", reason));
+                label, "/discards/acknowledge", Map.of("in", vhost, "name", name, "type", type, "kind", kind.word()));
     }
 
     private static Remedy link(String label, String path) {

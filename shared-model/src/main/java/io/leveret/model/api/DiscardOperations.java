@@ -10,15 +10,21 @@ public final class DiscardOperations {
     public static final Operation<Void> ACKNOWLEDGE_QUEUE = post(
                     "queues/{vhost}/{name}/discards/acknowledge", DiscardAcknowledgement.class)
             .body(BodyMode.STRICT)
-            .refusesIgnored("reason", "reasons")
+            .refusesIgnored("reason", "reasons", "kind", "kinds")
             .forward(Tag.MANAGEMENT, "Acknowledges the recent discards of a queue, which may have been deleted")
             .audited(Audit.action("acknowledge the discards of", "queue").withBody());
     public static final Operation<Void> ACKNOWLEDGE_EXCHANGE = post(
                     "exchanges/{vhost}/{name}/discards/acknowledge", DiscardAcknowledgement.class)
             .body(BodyMode.STRICT)
-            .refusesIgnored("reason", "reasons")
+            .refusesIgnored("reason", "reasons", "kind", "kinds")
             .forward(Tag.MANAGEMENT, "Acknowledges the recent unroutable messages of an exchange")
             .audited(Audit.action("acknowledge the discards of", "exchange").withBody());
+    public static final Operation<Void> ACKNOWLEDGE_VHOST = post(
+                    "vhosts/{vhost}/discards/acknowledge", DiscardAcknowledgement.class)
+            .body(BodyMode.STRICT)
+            .refusesIgnored("reason", "reasons", "kind", "kinds", "name", "queue", "exchange")
+            .forward(Tag.MANAGEMENT, "Acknowledges the recent discards of all queues and exchanges of a vhost")
+            .audited(Audit.action("acknowledge the discards of", "vhost").named("{vhost}").withBody());
 
     private DiscardOperations() {}
 

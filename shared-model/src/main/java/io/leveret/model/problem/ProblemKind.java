@@ -362,6 +362,11 @@ public enum ProblemKind {
         return definition.silence;
     }
 
+    /** Whether the kind reports past events, and ends with {@code acknowledge_discards}. */
+    public boolean isAcknowledgeable() {
+        return this == MESSAGES_LOST || this == LARGE_DISCARD || this == RECENT_DISCARDS || this == MESSAGES_REMOVED;
+    }
+
     /** Returns null for a note. */
     public @Nullable Alert alert() {
         return definition.alert;

@@ -268,6 +268,7 @@ class OpenApiResponsesIT {
         awaitValue(QueueOperations.DIAGNOSES_IN_VHOST.at("/"), "/discards/items/1/messages", "1");
         call(DiscardOperations.ACKNOWLEDGE_QUEUE.at("/", "capped").withBody("{'reason':'maxlen'}"));
         call(DiscardOperations.ACKNOWLEDGE_EXCHANGE.at("/", "amq.direct").withBody("{}"));
+        call(DiscardOperations.ACKNOWLEDGE_VHOST.at("/").withBody("{}"));
     }
 
     private void loseNode() throws Exception {

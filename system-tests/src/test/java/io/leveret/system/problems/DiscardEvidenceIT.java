@@ -15,6 +15,7 @@ import io.leveret.system.harness.Leaders;
 import io.leveret.system.harness.Release;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
@@ -108,6 +109,82 @@ class DiscardEvidenceIT {
         cluster.restart(3);
         cluster.awaitUsable(2);
         awaitExpected(2, 3);
+    }
+
+    @Test
+    void lossesThatNobodyCountedAreListedAndAcknowledgedTogether() throws Exception {
+        cluster = Cluster.start("discard-uncounted", 3);
+        cluster.policy("local", ".", "{\"queue-master-locator\":\"client-local\"}");
+        try (Connection connection = cluster.connect(3)) {
+            Channel channel = connection.createChannel();
+            channel.queueDeclare("durable", true, false, false, Map.of());
+            channel.queueDeclare("transient", false, false, false, Map.of());
+            channel.queueDeclare("replies", false, false, true, Map.of());
+        }
+        try (Connection connection = cluster.connect(1)) {
+            Channel channel = connection.createChannel();
+            for (String queue : List.of("purged-1", "purged-2")) {
+                channel.queueDeclare(queue, true, false, false, Map.of("x-max-length", 1));
+                publish(channel, "", queue, 2);
+                channel.queuePurge(queue);
+            }
+        }
+        cluster.kill(3);
+        awaitObjects(1, "messages_lost", "transient warning");
+        cluster.ctlOrFail(1, "forget_cluster_node", "--force", cluster.nodeName(3));
+        awaitObjects(2, "messages_lost", "durable critical", "transient warning");
+        assertThat(problem(2, "messages_lost").path("evidence").asString()).contains("an unknown number of messages");
+        assertThat(problem(2, "messages_lost").at("/next_step/command").asString())
+                .isEqualTo("leveretctl acknowledge_discards --all --kind messages_lost");
+
+        assertThat(cluster.ctl(2, "acknowledge_discards").err()).contains("--all");
+        cluster.ctlOrFail(2, "acknowledge_discards", "--all", "--kind", "messages_lost");
+        awaitObjects(1, "messages_lost");
+        awaitObjects(1, "messages_removed", "purged-1 info", "purged-2 info");
+        ConsoleSession browser = new ConsoleSession(cluster.adminUrl());
+        browser.post(
+                "/discards/acknowledge",
+                browser.get("/problems?kind=messages_removed").hiddenFields("/discards/acknowledge", "Acknowledge all"));
+        awaitObjects(1, "messages_removed");
+
+        cluster.kill(1);
+        cluster.restart(1);
+        awaitObjects(1, "recent_discards", "purged-1 info", "purged-2 info");
+        awaitObjects(1, "messages_lost");
+    }
+
+    @Test
+    void aSingleNodeReportsTheQueuesThatItsCrashHasLost() throws Exception {
+        cluster = Cluster.start("discard-crash", 1);
+        try (Connection connection = cluster.connect(1)) {
+            connection.createChannel().queueDeclare("crashed", false, false, false, Map.of());
+        }
+        cluster.kill(1);
+        cluster.restart(1);
+        awaitObjects(1, "messages_lost", "crashed warning");
+
+        try (Connection connection = cluster.connect(1)) {
+            connection.createChannel().queueDeclare("empty", false, false, false, Map.of());
+        }
+        cluster.stop(1);
+        Files.delete(cluster.data(1).resolve("metadata/discards"));
+        cluster.restart(1);
+        // Neither the clean stop nor the replay of the crash is a new loss.
+        awaitObjects(1, "messages_lost");
+    }
+
+    private JsonNode problem(int node, String kind) throws Exception {
+        return new ControlApi(cluster)
+                .send(node, "POST", "/problem-list", "{'limit':100,'kinds':['" + kind + "']}")
+                .json()
+                .at("/problems/0");
+    }
+
+    private void awaitObjects(int node, String kind, String... namesAndSeverities) {
+        await().ignoreException(IOException.class)
+                .untilAsserted(() -> assertThat(problem(node, kind).path("objects").values())
+                        .map(object -> object.path("name").asString() + " " + object.path("severity").asString())
+                        .containsExactlyInAnyOrder(namesAndSeverities));
     }
 
     @Test

@@ -32,6 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
 public final class OutcomeVerbs {
     private static final Option EXCHANGE = Option.flag("--exchange", "The name is that of an exchange, not a queue");
     private static final Option REASON = Option.withValue("--reason", "REASON", "Only the discards with this reason");
+    private static final Option ALL = Option.flag("--all", "All queues and exchanges of the vhost, instead of a name");
+    private static final Option KIND = Option.withValue("--kind", "KIND", "Only what is listed under this kind of problem");
     private static final List<String> COLUMNS =
             List.of("time", "reason", "routing_key", "message_id", "cause", "target");
 
@@ -58,16 +60,21 @@ public final class OutcomeVerbs {
                                 Group.QUEUES,
                                 "Ends the problem of a queue's or exchange's past discards. Later ones raise it again",
                                 OutcomeVerbs::acknowledge)
-                        .withArguments("<name>")
-                        .withOptions(Option.VHOST, EXCHANGE, REASON));
+                        .withArguments("[<name>]", 0, 1)
+                        .withOptions(Option.VHOST, EXCHANGE, ALL, REASON, KIND));
     }
 
     private static void acknowledge(Invocation call) {
-        call.printInfo("Acknowledging the discards of '" + call.arg(0) + "' in vhost '" + call.vhost() + "' ...");
-        MessageRequests.send(
-                call,
-                DiscardOperations.acknowledge(call.vhost(), call.has("exchange"), call.arg(0))
-                        .withBody(new DiscardAcknowledgement(call.option("reason"))));
+        boolean isAll = call.has("all");
+        if (isAll != call.args().isEmpty() || (isAll && call.has("exchange"))) {
+            throw CtlException.error(CtlException.USAGE, "Give either the name of a queue or exchange, or --all");
+        }
+        call.printInfo("Acknowledging the discards " + (isAll ? "" : "of '" + call.arg(0) + "' ") + "in vhost '"
+                + call.vhost() + "' ...");
+        Operation.Call<Void> request = isAll
+                ? DiscardOperations.ACKNOWLEDGE_VHOST.at(call.vhost())
+                : DiscardOperations.acknowledge(call.vhost(), call.has("exchange"), call.arg(0));
+        MessageRequests.send(call, request.withBody(new DiscardAcknowledgement(call.option("reason"), call.option("kind"))));
     }
 
     private static void showOutcomes(Invocation call) {

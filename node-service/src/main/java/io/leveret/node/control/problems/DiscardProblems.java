@@ -20,9 +20,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reports the cluster's recent discards and refused publishes. A queue or exchange has one finding, whose kind is that
@@ -42,9 +44,27 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
     @Override
     public List<Finding> find() {
         long now = clock.currentTimeMillis();
+        DiscardHistory.Snapshot recent = history.recent();
+        return Stream.concat(
+                        rateByObject(recent, now).map(reasons -> toFinding(reasons, now)),
+                        recent.incompleteVhosts().stream().map(DiscardProblems::omission))
+                .toList();
+    }
+
+    /** Returns the discards that the findings of one kind name, or all recent ones if {@code kind} is null. */
+    public Set<DiscardKey> keys(@Nullable ProblemKind kind) {
+        Stream<DiscardTotal> totals = kind == null
+                ? history.recent().totals().stream()
+                : rateByObject(history.recent(), clock.currentTimeMillis())
+                        .filter(reasons -> reasons.get(0).kind() == kind)
+                        .flatMap(reasons -> reasons.stream().map(Rated::total));
+        return totals.map(DiscardTotal::key).collect(Collectors.toSet());
+    }
+
+    /** Returns the listed reasons of each object, worst first. */
+    private Stream<List<Rated>> rateByObject(DiscardHistory.Snapshot recent, long now) {
         Expectations expectations = new Expectations(definitions.get(), now);
         Map<List<Object>, List<Rated>> byObject = new HashMap<>();
-        DiscardHistory.Snapshot recent = history.recent();
         for (DiscardTotal total : recent.totals()) {
             DiscardKey key = total.key();
             if (total.isListed(expectations) && !isIntended(total)) {
@@ -52,10 +72,7 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
                         .add(rate(total, now));
             }
         }
-        Stream<Finding> findings = byObject.values().stream()
-                .map(reasons -> toFinding(reasons.stream().sorted(WORST_FIRST).toList(), now));
-        return Stream.concat(findings, recent.incompleteVhosts().stream().map(DiscardProblems::omission))
-                .toList();
+        return byObject.values().stream().map(reasons -> reasons.stream().sorted(WORST_FIRST).toList());
     }
 
     /**
@@ -122,7 +139,7 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
                 .reason(key.reason().word())
                 .since(worst.total().firstAtMillis())
                 .weight(worst.total().unacknowledged())
-                .nextStep(nextStep(worst.kind(), key, reasons.size() == 1));
+                .nextStep(nextStep(worst.kind(), worst.total()));
     }
 
     private static String describe(DiscardTotal total, long now) {
@@ -139,7 +156,8 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
     }
 
     /** A past loss is acknowledged, for all reasons that the evidence names. An ongoing one ends with its cause. */
-    private static NextStep nextStep(ProblemKind kind, DiscardKey key, boolean isOnlyReason) {
+    private static NextStep nextStep(ProblemKind kind, DiscardTotal total) {
+        DiscardKey key = total.key();
         String vhost = key.vhost().value();
         boolean isExchange = key.type() == DiscardKey.Type.EXCHANGE;
         String name = isExchange && key.name().isEmpty() ? "amq.default" : key.name();
@@ -149,16 +167,16 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
             return NextStep.of(kind.nextStep());
         } else if (kind == ProblemKind.DISCARDING) {
             return NextStep.of(remedy(key.reason()));
+        } else if (kind == ProblemKind.LARGE_DISCARD && total.isSustained()) {
+            return NextStep.of(remedy(key.reason())
+                    + " Acknowledge the loss when it has stopped. If it is intended, as in a ring buffer, silence it.");
         }
         String text = kind == ProblemKind.RECENT_DISCARDS
                 ? kind.nextStep()
                 : remedy(key.reason()) + " Then publish the messages again, and acknowledge the loss.";
-        if (isExchange) {
-            return NextStep.runOn(text, vhost, name, "acknowledge_discards", "--exchange");
-        }
-        return isOnlyReason
-                ? NextStep.runOn(text, vhost, name, "acknowledge_discards", "--reason", key.reason().word())
-                : NextStep.runOn(text, vhost, name, "acknowledge_discards");
+        return isExchange
+                ? NextStep.runOn(text, vhost, name, "acknowledge_discards", "--kind", kind.word(), "--exchange")
+                : NextStep.runOn(text, vhost, name, "acknowledge_discards", "--kind", kind.word());
     }
 
     private static String remedy(MessageOutcome reason) {

@@ -1,6 +1,7 @@
 package io.leveret.node.control.problems;
 
 import io.leveret.model.problem.AffectedObject;
+import io.leveret.model.problem.NextStep;
 import io.leveret.model.problem.ObjectType;
 import io.leveret.model.problem.Problem;
 import io.leveret.model.problem.ProblemKind;
@@ -96,7 +97,20 @@ final class ProblemRanker {
                 group.count(),
                 group.objects().stream().limit(query.limit()).toList(),
                 isShared && group.count() == group.objects().size() ? worst.evidence() : name + ": " + worst.evidence(),
-                group.nextStep(),
+                nextStep(group, kind),
                 symptoms);
+    }
+
+    /** Objects that each need an acknowledgement share one command per vhost. */
+    private static NextStep nextStep(FindingGroup group, @Nullable ProblemKind kind) {
+        NextStep shared = group.nextStep();
+        AffectedObject worst = group.objects().get(0);
+        String vhost = worst.vhost();
+        if (kind == null || !kind.isAcknowledgeable() || vhost == null || shared.equals(worst.nextStep())) {
+            return shared;
+        }
+        boolean isOneVhost = group.objects().stream().allMatch(object -> vhost.equals(object.vhost()));
+        String text = shared.text() + (isOneVhost ? "" : " Repeat the command for the other vhosts.");
+        return NextStep.runIn(text, vhost, "acknowledge_discards", "--all", "--kind", kind.word());
     }
 }

@@ -3,6 +3,7 @@ package io.leveret.node.control.problems;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.api.DiscardOperations;
+import io.leveret.model.control.DiscardAcknowledgement;
 import io.leveret.model.problem.NextStep;
 import io.leveret.model.problem.ObjectType;
 import io.leveret.model.problem.ProblemKind;
@@ -40,7 +41,12 @@ public final class RemovalProblems implements ProblemSource {
     private final Supplier<DefinitionsImage> definitions;
     private final LongSupplier currentTimeMillis;
 
-    private record Subject(String kind, String vhost, String name) {}
+    /** A queue or exchange, with the kind that the timeline gives it. */
+    public record Subject(String kind, String vhost, String name) {
+        public boolean isExchange() {
+            return kind.equals("exchange");
+        }
+    }
 
     public RemovalProblems(
             Supplier<List<TimelineEntry>> newestFirst,
@@ -60,9 +66,15 @@ public final class RemovalProblems implements ProblemSource {
                 .toList();
     }
 
-    /** Whether the object has removals to acknowledge. The request's own timeline entry then ends its finding. */
-    public boolean includes(VhostName vhost, String name, boolean isExchange) {
-        return recentRemovals().containsKey(new Subject(isExchange ? "exchange" : "queue", vhost.value(), name));
+    /** Returns the objects with removals to acknowledge. The request's own timeline entry then ends their findings. */
+    public Set<Subject> subjects() {
+        return recentRemovals().keySet();
+    }
+
+    /** Whether an acknowledgement applies to removals. */
+    public static boolean isSelectedBy(DiscardAcknowledgement request) {
+        return (request.reason() == null || request.reason().equals(REASON))
+                && (request.kind() == null || request.kind().equals(KIND.word()));
     }
 
     /** Returns the unacknowledged entries of each object, newest first. */
@@ -75,7 +87,10 @@ public final class RemovalProblems implements ProblemSource {
             Subject subject = new Subject(action.kind(), action.vhost(), action.name());
             if (isAcknowledgement(entry)) {
                 acknowledged.add(subject);
-            } else if (entry.time() >= start && isRequestedRemoval(entry) && !acknowledged.contains(subject)) {
+            } else if (entry.time() >= start
+                    && isRequestedRemoval(entry)
+                    && !acknowledged.contains(subject)
+                    && !acknowledged.contains(new Subject("vhost", action.vhost(), action.vhost()))) {
                 removals.computeIfAbsent(subject, key -> new ArrayList<>()).add(entry);
             }
         }
@@ -86,7 +101,7 @@ public final class RemovalProblems implements ProblemSource {
         String body = entry.result().after();
         return body != null
                 && entry.action().verb().equals(ACKNOWLEDGE_VERB)
-                && Json.MAPPER.readTree(body).path("reason").asString(REASON).equals(REASON);
+                && isSelectedBy(Json.MAPPER.readValue(body, DiscardAcknowledgement.class));
     }
 
     private static boolean isRequestedRemoval(TimelineEntry entry) {
@@ -106,7 +121,7 @@ public final class RemovalProblems implements ProblemSource {
                 + TimelineText.author(latest) + ": " + latest.result().reason();
         List<String> options = new ArrayList<>(List.of("--reason", REASON));
         ObjectType type;
-        if (subject.kind().equals("exchange")) {
+        if (subject.isExchange()) {
             type = ObjectType.EXCHANGE;
             options.add("--exchange");
         } else {

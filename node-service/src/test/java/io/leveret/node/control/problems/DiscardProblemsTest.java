@@ -102,6 +102,14 @@ class DiscardProblemsTest {
     }
 
     @Test
+    void aLargeLossThatContinuesIsNotEndedByAnAcknowledgement() {
+        assertThat(find(total(key(DiscardKey.Type.QUEUE, "ring", MessageOutcome.MAXLEN), 90_000, 20_000, 0, true)))
+                .map(finding -> finding.toObject().nextStep())
+                .singleElement()
+                .matches(step -> step.command() == null && step.text().contains("silence it"));
+    }
+
+    @Test
     void aQueueHasOneFindingThatNamesEveryReason() {
         List<Finding> findings = find(
                 total(key(DiscardKey.Type.QUEUE, "-it's", MessageOutcome.REFUSED), 2, 2, 120, false),
@@ -113,6 +121,6 @@ class DiscardProblemsTest {
         assertThat(queue.evidence())
                 .startsWith("Discarded 500,000 messages, most recently 5 seconds ago: over the length limit"
                         + " (max-length = 10 in policy 'caps'). Refused 2 messages");
-        assertThat(queue.nextStep().command()).isEqualTo("leveretctl acknowledge_discards -p 'my shop' -- '-it'\\''s'");
+        assertThat(queue.nextStep().command()).isEqualTo("leveretctl acknowledge_discards -p 'my shop' --kind large_discard -- '-it'\\''s'");
     }
 }

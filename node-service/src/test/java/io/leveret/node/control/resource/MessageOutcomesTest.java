@@ -347,6 +347,29 @@ class MessageOutcomesTest {
     }
 
     @Test
+    void acknowledgingAVhostTakesThePermissionForEverySelectedQueue() throws Exception {
+        for (String queue : List.of("team.capped", "foreign.capped")) {
+            fill(queue, Map.of("x-max-length", 0), 1);
+            awaitCounts(queue, Map.of("maxlen", 1L));
+            channel.queueDelete(queue);
+            awaitDeletedQueue(queue, tuple("maxlen", 1L, "argument x-max-length = 0"));
+        }
+        send("PUT", "/users/team", "{'password':'p','tags':'management'}");
+        send("PUT", "/permissions/%2F/team", "{'configure':'^team','write':'','read':''}");
+        String path = "/vhosts/%2F/discards/acknowledge";
+
+        assertThat(node.ask("POST", path, "{}", "team").status()).isIn(401, 403);
+        expect(400, "must be one of", node.ask("POST", path, "{\"kind\":\"node_down\"}"));
+        expect(404, node.ask("POST", path, "{\"kind\":\"large_discard\"}"));
+        awaitDeletedQueue("team.capped", tuple("maxlen", 1L, "argument x-max-length = 0"));
+
+        expect(204, node.ask("POST", path, ""));
+        awaitDeletedQueue("team.capped");
+        awaitDeletedQueue("foreign.capped");
+        expect(200, node.ask("POST", "/problem-list", "{\"limit\":1}"));
+    }
+
+    @Test
     void deletedQueuesWithGeneratedNamesAreSummed() throws Exception {
         ConnectionFactory factory = new ConnectionFactory();
         factory.setPort(node.amqpPort);
