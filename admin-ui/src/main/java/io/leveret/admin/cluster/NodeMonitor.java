@@ -94,7 +94,8 @@ public class NodeMonitor {
                 continue;
             } else if (since != null) {
                 downSince.put(name, since);
-            } else if (recent.stream().anyMatch(last -> last.isRunning() && last.name().equals(name))) {
+            } else if (recent.stream()
+                    .anyMatch(last -> last.isRunning() && last.name().equals(name))) {
                 observations.addLast(new Observation(new Failure(name, now), lastRead));
                 downSince.put(name, now);
             }

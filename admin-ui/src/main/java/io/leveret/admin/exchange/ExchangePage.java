@@ -174,7 +174,8 @@ class ExchangePage {
                 case "bind" -> bind(vhost, name, fields, flash);
                 case "unbind" -> unbind(vhost, name, fields, flash);
                 case "publish" -> publish(vhost, name, fields, flash);
-                case "explain" -> explain(vhost, name, form, flash::addFlashAttribute).saveTo(flash);
+                case "explain" ->
+                    explain(vhost, name, form, flash::addFlashAttribute).saveTo(flash);
                 default -> flash.addFlashAttribute("refused", "There is no action “" + what + "”.");
             }
         } catch (InvalidFormFieldException e) {

@@ -32,8 +32,7 @@ record RowFilter(
     private static final long MAX_MILLIS = Instant.parse("9999-01-01T00:00:00Z").toEpochMilli();
 
     /** Release 1.1.0 stored the entries of the other topics under one of these. */
-    private static final Set<String> STORED_TOPICS =
-            Set.of(
+    private static final Set<String> STORED_TOPICS = Set.of(
             TimelineEntry.SETTINGS,
             TimelineEntry.OPERATIONS,
             TimelineEntry.CLIENTS,

@@ -40,8 +40,10 @@ class ProblemApi {
     }
 
     private ProblemList list(Map<String, String> parameters, @Nullable Set<String> vhosts, SignedInUser user) {
-        return queries.find(ProblemOperations.QUERY.at().withBody(parse(parameters).visibleTo(vhosts, user.tags())))
-                .orElseThrow(() -> new BrokerUnavailableException("the node that responded runs a release before 1.4.0"));
+        return queries.find(
+                        ProblemOperations.QUERY.at().withBody(parse(parameters).visibleTo(vhosts, user.tags())))
+                .orElseThrow(
+                        () -> new BrokerUnavailableException("the node that responded runs a release before 1.4.0"));
     }
 
     private static ProblemQuery parse(Map<String, String> parameters) {

@@ -27,7 +27,9 @@ final class ProblemLinks {
         }
         // The queue list shows only the worst verdict, so an alarm or a pause would change what these filters select.
         ClusterState cluster = frame.cluster();
-        boolean isMasked = !cluster.hasMajority() || !cluster.paused().isEmpty() || !cluster.alarmed().isEmpty();
+        boolean isMasked = !cluster.hasMajority()
+                || !cluster.paused().isEmpty()
+                || !cluster.alarmed().isEmpty();
         return switch (kind) {
             case QUEUE_DOWN -> isMasked ? null : "/queues?safety=down";
             case QUEUE_BLOCKED -> isMasked ? null : "/queues?safety=blocked";

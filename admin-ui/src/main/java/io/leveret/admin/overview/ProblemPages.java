@@ -92,7 +92,8 @@ class ProblemPages {
                 : DiscardOperations.acknowledge(in, isExchange, name);
         try {
             commands.apply(call.withBody(new DiscardAcknowledgement(fields.get("reason"), fields.get("kind"))));
-            flash.addFlashAttribute("done", "Acknowledged for " + Formats.exchange(name) + ". New losses are listed again.");
+            flash.addFlashAttribute(
+                    "done", "Acknowledged for " + Formats.exchange(name) + ". New losses are listed again.");
         } catch (BrokerRefusedException e) {
             flash.addFlashAttribute(
                     "refused",

@@ -17,7 +17,8 @@ public record ProblemRow(Problem problem, PageFrame frame, Instant now) {
     private static final int MAX_NAMED_OBJECTS = 3;
 
     /** An affected object, with its page if the user may open one, and what the user may do about it. */
-    public record Item(AffectedObject object, String name, @Nullable String link, List<Remedy> remedies) {}
+    public record Item(
+            AffectedObject object, String name, @Nullable String link, List<Remedy> remedies) {}
 
     static List<ProblemRow> all(Stream<Problem> problems, PageFrame frame, Instant now) {
         return problems.map(problem -> new ProblemRow(problem, frame, now)).toList();

@@ -91,7 +91,8 @@ final class PolicyDeleter {
     /** Restores a version. Requires confirmation if it overwrites an existing policy, or if saving it would. */
     void restore(Target target, Map<String, String> fields, PageFrame frame, RedirectAttributes flash) {
         if (!(Json.parse(fields.getOrDefault("version", "")) instanceof ObjectNode version)) {
-            flash.addFlashAttribute("refused", "The form has no earlier version of the policy. Take one from the timeline.");
+            flash.addFlashAttribute(
+                    "refused", "The form has no earlier version of the policy. Take one from the timeline.");
             return;
         }
         // Ignore the vhost in the submitted JSON, because permissions were checked only for the target vhost.

@@ -276,7 +276,9 @@ class PolicyPages {
         boolean isOperator = !editor.path().equals(POLICIES);
         List<PolicyUsage> usage = isOperator ? List.of() : queries.get(PolicyOperations.USAGE.at());
         List<PolicyView> policies = queries.get(PolicyOperations.POLICIES.list.at());
-        List<PolicyView> listed = isOperator ? queries.get(PolicyOperations.forPath(editor.path()).list.at()) : policies;
+        List<PolicyView> listed = isOperator
+                ? queries.get(PolicyOperations.forPath(editor.path()).list.at())
+                : policies;
         List<PolicyRow> rows = listed.stream()
                 .filter(policy -> frame.shows(policy.vhost()))
                 .map(policy -> new PolicyRow(policy, usageOf(policy, usage), editor.path()))

@@ -107,7 +107,8 @@ record QueueFilters(List<QueueSafety> groups, QueueValues diagnoses) {
         String policy = parameters.getOrDefault(POLICY, "");
         QueueView queue = group.queue();
         if (!policy.isEmpty()
-                && !(queue.policies().contains(policy) && queue.vhost().equals(parameters.getOrDefault("in", queue.vhost())))) {
+                && !(queue.policies().contains(policy)
+                        && queue.vhost().equals(parameters.getOrDefault("in", queue.vhost())))) {
             return false;
         }
         // Internal queues are normally listed separately, but filters for problems include them, as they hold data.

@@ -230,8 +230,7 @@ public record QueueRow(QueueSafety safety, InstantSource clock) {
         SafetyReason missing = SafetyReason.MESSAGES_AWAY;
         return safety.reason() == missing || !safety.reasons().contains(missing)
                 ? ""
-                : "It also has " + Verdicts.finding(safety, missing) + ". "
-                        + Advice.of(safety, missing);
+                : "It also has " + Verdicts.finding(safety, missing) + ". " + Advice.of(safety, missing);
     }
 
     public Pill state() {

@@ -192,7 +192,13 @@ final class QueueTableRenderer {
         if (named < policies.size()) {
             String title = "inherited: " + String.join(", ", policies.subList(named, policies.size()));
             html.text(" + ")
-                    .element("a", (policies.size() - named) + "\u00a0more", "title", title, "href", row.link() + "#pol-h");
+                    .element(
+                            "a",
+                            (policies.size() - named) + "\u00a0more",
+                            "title",
+                            title,
+                            "href",
+                            row.link() + "#pol-h");
         }
         html.close();
     }

@@ -18,8 +18,8 @@ class InheritedPoliciesPagesTest extends WithoutBrowserTest {
     private static QueueView unsynchronised(String name, String... inherited) {
         QueueView queue = Samples.queues().get(1);
         SafetyView safety = SafetyView.of(SafetyReason.NOT_SYNCHRONISED, Map.of(), true);
-        ReplicationView replication =
-                new ReplicationView(4, true, 0, null, safety, queue.replication().replicas());
+        ReplicationView replication = new ReplicationView(
+                4, true, 0, null, safety, queue.replication().replicas());
         ObjectNode tree = (ObjectNode) Json.toTree(Samples.with(queue, replication));
         tree.put("name", name).put("policy", "<top>").set("inherited_policies", Json.toTree(List.of(inherited)));
         return Json.fromTree(tree, QueueView.class);
@@ -30,7 +30,8 @@ class InheritedPoliciesPagesTest extends WithoutBrowserTest {
         NODE.shows("/queues", List.of(unsynchronised("deep", "ha-all", "x", "y"), unsynchronised("flat")));
         logIn("guest", "pw");
 
-        assertThat(get("/queues").body()).contains(">&lt;top&gt;</a> + <a", ">ha-all</a> + <a", ">2\u00a0more<", ">flat<");
+        assertThat(get("/queues").body())
+                .contains(">&lt;top&gt;</a> + <a", ">ha-all</a> + <a", ">2\u00a0more<", ">flat<");
         assertThat(get("/queues?in=%2F&policy=y").body())
                 .contains(">deep<", "Policy y 1")
                 .doesNotContain(">flat<");

@@ -345,7 +345,8 @@ final class BrokerComponents {
     }
 
     private UnroutableLog newUnroutableLog() {
-        UnroutableLog log = new UnroutableLog(deps.store()::image, deps.clock(), deps.replicas().context().outcomes);
+        UnroutableLog log = new UnroutableLog(
+                deps.store()::image, deps.clock(), deps.replicas().context().outcomes);
         deps.store().addListener(log);
         return log;
     }

@@ -238,7 +238,12 @@ final class ControlApi {
     private void addDiscardRoutes(Routes routes, ResourceContext resources, Supplier<LocalLeaders> leaders) {
         Supplier<DiscardLog> log = running(broker -> broker.discards);
         new OutcomeResource(resources, leaders, running(broker -> broker.unroutable), log).addTo(routes);
-        new DiscardResource(resources, running(broker -> broker.discardReplicator), running(ProblemSources::discards), running(ProblemSources::removals)).addTo(routes);
+        new DiscardResource(
+                        resources,
+                        running(broker -> broker.discardReplicator),
+                        running(ProblemSources::discards),
+                        running(ProblemSources::removals))
+                .addTo(routes);
     }
 
     private void addAccessRoutes(Routes routes, ResourceContext resources) {

@@ -41,7 +41,12 @@ final class ProblemSources {
         NodeClock clock = deps.clock();
         TlsSettings tls = deps.config().tls();
         problems.addLocal(new AlarmProblems(
-                node, deps.config().isWitness(), broker.memoryMonitor, broker.diskMonitor, deps.diskStallDetector(), clock));
+                node,
+                deps.config().isWitness(),
+                broker.memoryMonitor,
+                broker.diskMonitor,
+                deps.diskStallDetector(),
+                clock));
         problems.addLocal(new AuthBackendProblems(node, broker.authenticator));
         problems.addLocal(
                 new CertificateProblems(node, () -> certificates(broker), tls != null && tls.isClusterTls(), clock));

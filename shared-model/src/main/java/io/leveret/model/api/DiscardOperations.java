@@ -24,7 +24,9 @@ public final class DiscardOperations {
             .body(BodyMode.STRICT)
             .refusesIgnored("reason", "reasons", "kind", "kinds", "name", "queue", "exchange")
             .forward(Tag.MANAGEMENT, "Acknowledges the recent discards of all queues and exchanges of a vhost")
-            .audited(Audit.action("acknowledge the discards of", "vhost").named("{vhost}").withBody());
+            .audited(Audit.action("acknowledge the discards of", "vhost")
+                    .named("{vhost}")
+                    .withBody());
 
     private DiscardOperations() {}
 

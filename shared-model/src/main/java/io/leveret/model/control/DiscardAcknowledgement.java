@@ -10,4 +10,5 @@ import org.jspecify.annotations.Nullable;
  * @param kind selects only the objects that are listed under this kind of problem, such as {@code messages_lost}
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record DiscardAcknowledgement(@Nullable String reason, @Nullable String kind) {}
+public record DiscardAcknowledgement(
+        @Nullable String reason, @Nullable String kind) {}

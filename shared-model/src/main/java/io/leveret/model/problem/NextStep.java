@@ -42,7 +42,8 @@ public record NextStep(String text, @Nullable String command) {
     }
 
     private static NextStep run(String text, List<String> words) {
-        return new NextStep(text, words.stream().map(NextStep::quote).collect(Collectors.joining(" ", "leveretctl ", "")));
+        return new NextStep(
+                text, words.stream().map(NextStep::quote).collect(Collectors.joining(" ", "leveretctl ", "")));
     }
 
     /** Quotes a word for a shell. The result has no control characters, so it is safe to print and to paste. */

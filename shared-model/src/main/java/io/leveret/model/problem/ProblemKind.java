@@ -50,12 +50,16 @@ public enum ProblemKind {
             .manual("docs/operating/partitions.md#partial-partitions")
             .alert("LeveretLinkBroken", ofMinutes(1))),
     MEMORY_ALARM(define(CRITICAL, NODE)
-            .title("Memory alarm on {name}: publishers are blocked", "Memory alarm on {count} nodes: publishers are blocked")
+            .title(
+                    "Memory alarm on {name}: publishers are blocked",
+                    "Memory alarm on {count} nodes: publishers are blocked")
             .nextStep("Consume or purge long queues, close leaked connections, or give the node more memory.")
             .manual("docs/operating/alarms.md#memory-and-disk-alarms")
             .alert("LeveretMemoryAlarm", ofMinutes(1))),
     DISK_ALARM(define(CRITICAL, NODE)
-            .title("Disk alarm on {name}: publishers are blocked", "Disk alarm on {count} nodes: publishers are blocked")
+            .title(
+                    "Disk alarm on {name}: publishers are blocked",
+                    "Disk alarm on {count} nodes: publishers are blocked")
             .nextStep("Enlarge the volume, or consume or purge long queues. Delete no file in the data directory.")
             .manual("docs/operating/alarms.md#memory-and-disk-alarms")
             .alert("LeveretDiskAlarm", ZERO)),
@@ -71,8 +75,11 @@ public enum ProblemKind {
             .orLower()
             .alert("LeveretCertificateExpiring", ZERO)),
     WITNESS_ALARM(define(WARNING, NODE)
-            .title("The witness {name} is low on memory or disk space", "{count} witnesses are low on memory or disk space")
-            .nextStep("Give the witness more memory or disk space, or correct the limit, so that it can continue to vote.")
+            .title(
+                    "The witness {name} is low on memory or disk space",
+                    "{count} witnesses are low on memory or disk space")
+            .nextStep(
+                    "Give the witness more memory or disk space, or correct the limit, so that it can continue to vote.")
             .manual("docs/operating/clustering.md#two-nodes-and-a-witness")
             .alert("LeveretWitnessAlarm", ofMinutes(1))),
     SOCKETS_RUNNING_OUT(define(WARNING, NODE)
@@ -119,7 +126,9 @@ public enum ProblemKind {
             .manual("docs/operating/mirroring.md#safety-verdicts")
             .alert("LeveretQueuesAtRisk", ofMinutes(5))),
     MIRRORS_NOT_SYNCHRONISED(define(WARNING, QUEUE)
-            .title("Queue {name} has a mirror that is not synchronised", "{count} queues have mirrors that are not synchronised")
+            .title(
+                    "Queue {name} has a mirror that is not synchronised",
+                    "{count} queues have mirrors that are not synchronised")
             .nextStep("Synchronise them, or set ha-sync-mode to automatic.")
             .manual("docs/operating/mirroring.md#synchronisation")
             .alert("LeveretMirrorsOutOfSync", ofMinutes(30))),
@@ -140,7 +149,9 @@ public enum ProblemKind {
             .silencedAs(DiagnosisKind.DISCARDING)
             .alert("LeveretMessagesLost", ZERO)),
     LARGE_DISCARD(define(CRITICAL, QUEUE)
-            .title("{name} has discarded a large number of messages", "{count} queues or exchanges have discarded a large number of messages")
+            .title(
+                    "{name} has discarded a large number of messages",
+                    "{count} queues or exchanges have discarded a large number of messages")
             .nextStep("Remove the cause, publish the messages again, and acknowledge the loss.")
             .manual("docs/operating/troubleshooting.md#messages-are-discarded")
             .silencedAs(DiagnosisKind.DISCARDING)
@@ -154,7 +165,8 @@ public enum ProblemKind {
             .alert("LeveretNoConsumer", ofMinutes(5))),
     STUCK_CONSUMER(define(CRITICAL, QUEUE)
             .title("Queue {name} has a stuck consumer", "{count} queues have a stuck consumer")
-            .nextStep("Unless the client is still working, restart it or close its connection, which requeues its messages.")
+            .nextStep(
+                    "Unless the client is still working, restart it or close its connection, which requeues its messages.")
             .manual("docs/operating/troubleshooting.md#messages-are-not-flowing")
             .orLower()
             .silencedAs(DiagnosisKind.STUCK_CONSUMER)
@@ -175,7 +187,8 @@ public enum ProblemKind {
             .alert("LeveretQueuesGrowing", ofMinutes(15))),
     DEAD_LETTERS_BLOCKED(define(WARNING, QUEUE)
             .title("The dead letters of queue {name} are blocked", "The dead letters of {count} queues are blocked")
-            .nextStep("Declare and bind the dead-letter target, or make room in it. The dead letters then leave by themselves.")
+            .nextStep(
+                    "Declare and bind the dead-letter target, or make room in it. The dead letters then leave by themselves.")
             .manual("docs/operating/troubleshooting.md#messages-are-not-flowing")
             .silencedAs(DiagnosisKind.DEAD_LETTERS_BLOCKED)
             .alert("LeveretDeadLettersBlocked", ofMinutes(5))),
@@ -186,7 +199,9 @@ public enum ProblemKind {
             .silencedAs(DiagnosisKind.DISCARDING)
             .alert("LeveretMessagesDiscarded", ofMinutes(15))),
     UNROUTABLE(define(WARNING, EXCHANGE)
-            .title("Exchange {name} keeps dropping unroutable messages", "{count} exchanges keep dropping unroutable messages")
+            .title(
+                    "Exchange {name} keeps dropping unroutable messages",
+                    "{count} exchanges keep dropping unroutable messages")
             .nextStep("Look up the dropped routing keys, and add the missing binding or correct the publisher.")
             .manual("docs/operating/troubleshooting.md#messages-are-discarded")
             .silencedAs(DiagnosisKind.UNROUTABLE)
@@ -219,13 +234,15 @@ public enum ProblemKind {
             .alert("LeveretReplicationLag", ofMinutes(5))),
     PASSIVE_INCOMPLETE(define(WARNING, VHOST)
             .title("The passive vhost {name} still lacks the backlog", "{count} passive vhosts still lack the backlog")
-            .nextStep("Wait while the number of waiting messages falls. Otherwise check this cluster's disks and alarms.")
+            .nextStep(
+                    "Wait while the number of waiting messages falls. Otherwise check this cluster's disks and alarms.")
             .manual("docs/operating/active-passive.md#monitor-the-lag")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretCopyNotComplete", ofMinutes(30))),
     ACTIVE_TWICE(define(WARNING, VHOST)
             .title("Vhost {name} is active in both clusters", "{count} vhosts are active in both clusters")
-            .nextStep("Run 'passive follow' on the cluster that should be passive. If both are to stay active, run 'passive forget' on the promoted one.")
+            .nextStep(
+                    "Run 'passive follow' on the cluster that should be passive. If both are to stay active, run 'passive forget' on the promoted one.")
             .manual("docs/operating/active-passive.md#status-of-the-active-cluster")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretActiveTwice", ofMinutes(5))),
@@ -252,13 +269,16 @@ public enum ProblemKind {
             .nextStep("Stop no node until the mirrors are in sync.")
             .manual("docs/operating/mirroring.md#synchronisation")),
     RECENT_DISCARDS(define(INFO, QUEUE)
-            .title("{name} has discarded or refused messages", "{count} queues or exchanges have discarded or refused messages")
+            .title(
+                    "{name} has discarded or refused messages",
+                    "{count} queues or exchanges have discarded or refused messages")
             .nextStep("If this was intended, acknowledge it. The note ends an hour after the last discard.")
             .manual("docs/operating/troubleshooting.md#messages-are-discarded")
             .silencedAs(DiagnosisKind.DISCARDING)),
     MESSAGES_REMOVED(define(INFO, QUEUE)
             .title("{name} was purged or deleted with messages", "{count} queues were purged or deleted with messages")
-            .nextStep("If this was intended, acknowledge it. Otherwise correct the client, and publish the messages again.")
+            .nextStep(
+                    "If this was intended, acknowledge it. Otherwise correct the client, and publish the messages again.")
             .manual("docs/operating/timeline.md#purges-and-deletions")),
     QUEUE_NOT_MIRRORED(define(INFO, QUEUE)
             .title("Queue {name} has no mirror", "{count} queues have no mirror")

@@ -14,7 +14,9 @@ import java.util.stream.Stream;
  * @param silences the number of active silences, each of which may hide a problem
  */
 public record ProblemList(
-        List<Problem> problems, @JsonProperty("unknown_nodes") List<String> unknownNodes, int silences) {
+        List<Problem> problems,
+        @JsonProperty("unknown_nodes") List<String> unknownNodes,
+        int silences) {
 
     /** Returns every problem, each cause followed by its symptoms. */
     public Stream<Problem> flatten() {

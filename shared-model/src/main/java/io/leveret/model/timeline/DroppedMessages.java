@@ -22,7 +22,8 @@ public record DroppedMessages(long count, boolean isExact) {
     public static final DroppedMessages NONE = exactly(0);
     public static final DroppedMessages UNKNOWN = new DroppedMessages(0, false);
 
-    private static final String UNKNOWN_TEXT = "The number of dropped messages is unknown, because no leader responded.";
+    private static final String UNKNOWN_TEXT =
+            "The number of dropped messages is unknown, because no leader responded.";
     private static final Pattern COUNT_TEXT =
             Pattern.compile("(At least )?(\\d{1,3}(?:,\\d{3}){0,5}) (?:message was|messages were) dropped\\.");
 

@@ -80,7 +80,9 @@ final class RequestText {
             // The verb reads "set max-channels of", and the name of a user's limit "ann: max-channels".
             int end = name.lastIndexOf(": ");
             return action.verb().replaceFirst("(\\w+) (.*) of", "$1 the limit $2")
-                    + (action.kind().equals("user limit") ? " of user " + (end < 0 ? name : name.substring(0, end)) : "");
+                    + (action.kind().equals("user limit")
+                            ? " of user " + (end < 0 ? name : name.substring(0, end))
+                            : "");
         }
         String phrase = PHRASES.get(key);
         return phrase == null ? key + " " + name : phrase.replace("%s", name);

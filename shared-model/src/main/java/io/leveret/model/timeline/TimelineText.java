@@ -30,7 +30,8 @@ public final class TimelineText {
             boolean isSum = action.name().equals(TimelineEntry.Action.SEVERAL) && Topics.isOfClients(entry.topic());
             return RequestText.sentence(
                     isSum
-                            ? new TimelineEntry.Action(action.verb(), "several " + action.kind() + "s", action.vhost(), "")
+                            ? new TimelineEntry.Action(
+                                    action.verb(), "several " + action.kind() + "s", action.vhost(), "")
                             : action,
                     entry.result().outcome().equals(TimelineEntry.Result.DONE));
         }

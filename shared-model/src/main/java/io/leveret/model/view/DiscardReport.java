@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
 public record DiscardReport(
         List<DiscardSummary> items,
         @JsonProperty("outdated_nodes") List<String> outdatedNodes,
-        @JsonProperty("incomplete") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean isIncomplete) {
+
+        @JsonProperty("incomplete") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Boolean isIncomplete) {
     public DiscardReport(List<DiscardSummary> items, List<String> outdatedNodes) {
         this(items, outdatedNodes, null);
     }

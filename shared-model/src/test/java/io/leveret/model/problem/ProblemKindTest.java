@@ -52,7 +52,8 @@ class ProblemKindTest {
     void everyKindIsProvokedByASystemTest() throws IOException {
         StringBuilder sources = new StringBuilder();
         try (Stream<Path> files = Files.walk(SYSTEM_TESTS)) {
-            for (Path file : files.filter(path -> path.toString().endsWith("IT.java")).toList()) {
+            for (Path file :
+                    files.filter(path -> path.toString().endsWith("IT.java")).toList()) {
                 String source = Files.readString(file);
                 sources.append(source.contains("ProblemProbe") ? source : "");
             }

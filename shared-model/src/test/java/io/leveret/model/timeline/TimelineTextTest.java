@@ -30,8 +30,8 @@ class TimelineTextTest {
             MoveRequest.REQUEUE,
             MoveRequest.DEAD_LETTER,
             "unknown");
-    private static final Map<String, String> VALUES =
-            Map.of("limit", "max-connections", "component", "shovel", "kind", "growing", "type", "quorum", "vhost", "V");
+    private static final Map<String, String> VALUES = Map.of(
+            "limit", "max-connections", "component", "shovel", "kind", "growing", "type", "quorum", "vhost", "V");
 
     /** After adding an operation, run this with -Ddocs.write, and read its sentence. RemovalsIT also uses the file. */
     @Test

@@ -27,7 +27,8 @@ class CancelledSyncIT {
                 channel.waitForConfirmsOrDie(60_000);
             }
             cluster.ctlOrFail(1, "set_policy", "ha", "late", "{\"ha-mode\":\"all\"}");
-            await().until(() -> cluster.ctlOrFail(1, "list_queues", "slave_pids").contains(Cluster.name(2)));
+            await().until(() ->
+                    cluster.ctlOrFail(1, "list_queues", "slave_pids").contains(Cluster.name(2)));
             // An alarm on the leader's node holds the synchronisation up.
             cluster.ctlOrFail(1, "set_vm_memory_high_watermark", "0");
             await().until(() -> cluster.ctl(1, "check_alarms").code() != 0);
@@ -35,7 +36,9 @@ class CancelledSyncIT {
             Path output = cluster.directory().resolve("sync.out");
             ProcessBuilder builder = new ProcessBuilder("bash", "-c", "exec leveretctl sync_queue late");
             builder.environment().putAll(cluster.commandEnvironment(1));
-            Process sync = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+            Process sync = builder.redirectErrorStream(true)
+                    .redirectOutput(output.toFile())
+                    .start();
             try {
                 await().untilAsserted(() -> assertThat(output).content().contains("of 300 messages"));
                 cluster.ctlOrFail(1, "cancel_sync_queue", "late");

@@ -29,23 +29,30 @@ class AlertsIT {
                 channel.waitForConfirmsOrDie(60_000);
             }
             probe.awaitProblem(ProblemKind.NO_CONSUMER, "reports");
-            await().until(() -> probe.query("leveret_problems{kind='no_consumer'} > 0").size() == 3);
+            await().until(() ->
+                    probe.query("leveret_problems{kind='no_consumer'} > 0").size() == 3);
 
             cluster.signal(3, "STOP");
             try {
                 await("both other nodes are scraped, and report the gap")
-                        .until(() -> probe.query("leveret_problems_unknown_nodes == 1 and up == 1").size() == 2);
+                        .until(() -> probe.query("leveret_problems_unknown_nodes == 1 and up == 1")
+                                        .size()
+                                == 2);
                 for (String alert : List.of("LeveretProblemsIncomplete", "LeveretNoConsumer")) {
-                    await(alert).until(() -> !probe.query(FIRING.formatted(alert)).isEmpty());
+                    await(alert)
+                            .until(() -> !probe.query(FIRING.formatted(alert)).isEmpty());
                 }
-                assertThat(probe.query("leveret_problems{kind='growing'} and on (instance) leveret_problems_unknown_nodes > 0"))
+                assertThat(
+                                probe.query(
+                                        "leveret_problems{kind='growing'} and on (instance) leveret_problems_unknown_nodes > 0"))
                         .as("unknown is not zero")
                         .isEmpty();
             } finally {
                 cluster.signal(3, "CONT");
             }
 
-            await().until(() -> probe.query(FIRING.formatted("LeveretProblemsIncomplete")).isEmpty());
+            await().until(() ->
+                    probe.query(FIRING.formatted("LeveretProblemsIncomplete")).isEmpty());
             probe.awaitProblem(ProblemKind.NO_CONSUMER, "reports");
             cluster.ctlOrFail(1, "set_silence", "reports", "no_consumer");
             probe.awaitGone(ProblemKind.NO_CONSUMER);

@@ -114,7 +114,8 @@ class ClusterProblemsIT {
                 assertThat(list.isComplete()).isTrue();
                 assertThat(listOf(api, 2)).isEqualTo(list);
             });
-            assertThat(probe.awaitProblem(ProblemKind.NODE_DOWN, Cluster.name(3)).severity())
+            assertThat(probe.awaitProblem(ProblemKind.NODE_DOWN, Cluster.name(3))
+                            .severity())
                     .isEqualTo("critical");
             probe.awaitProblem(ProblemKind.QUEUE_DOWN, "single");
             probe.awaitProblem(ProblemKind.QUEUE_BLOCKED, "strict");
@@ -246,8 +247,8 @@ class ClusterProblemsIT {
                 lab.cut(left, leader);
                 lab.cut(leader, left);
                 probe.awaitProblem(ProblemKind.NODE_PAUSED, Cluster.name(left));
-                await().untilAsserted(
-                                () -> assertThat(outline(probe.list())).containsExactly("node_paused 1 [queue_down 1]"));
+                await().untilAsserted(() ->
+                        assertThat(outline(probe.list())).containsExactly("node_paused 1 [queue_down 1]"));
                 lab.join();
                 probe.awaitGone(ProblemKind.NODE_PAUSED);
             }

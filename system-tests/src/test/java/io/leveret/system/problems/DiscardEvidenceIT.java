@@ -56,7 +56,9 @@ class DiscardEvidenceIT {
 
         Leaders.ensureOn(cluster, "orders", 2);
         awaitSamples(3);
-        assertThat(new ConsoleSession(cluster.adminUrl()).get("/queues/%2F/orders").html())
+        assertThat(new ConsoleSession(cluster.adminUrl())
+                        .get("/queues/%2F/orders")
+                        .html())
                 .contains("batch-of-30");
         discard(2, 5);
         Leaders.ensureOn(cluster, "orders", 1);
@@ -88,9 +90,11 @@ class DiscardEvidenceIT {
     }
 
     private void acknowledge() throws Exception {
-        assertThat(cluster.ctl(2, "acknowledge_discards", "--reason", "typo", "orders").err())
+        assertThat(cluster.ctl(2, "acknowledge_discards", "--reason", "typo", "orders")
+                        .err())
                 .contains("must be one of");
-        assertThat(cluster.ctl(2, "acknowledge_discards", "--reason", "expired", "orders").err())
+        assertThat(cluster.ctl(2, "acknowledge_discards", "--reason", "expired", "orders")
+                        .err())
                 .contains("has no recent discards");
         cluster.ctlOrFail(2, "acknowledge_discards", "cache");
         cluster.ctlOrFail(3, "acknowledge_discards", "--exchange", "amq.direct");
@@ -144,7 +148,8 @@ class DiscardEvidenceIT {
         ConsoleSession browser = new ConsoleSession(cluster.adminUrl());
         browser.post(
                 "/discards/acknowledge",
-                browser.get("/problems?kind=messages_removed").hiddenFields("/discards/acknowledge", "Acknowledge all"));
+                browser.get("/problems?kind=messages_removed")
+                        .hiddenFields("/discards/acknowledge", "Acknowledge all"));
         awaitObjects(1, "messages_removed");
 
         cluster.kill(1);
@@ -182,9 +187,11 @@ class DiscardEvidenceIT {
 
     private void awaitObjects(int node, String kind, String... namesAndSeverities) {
         await().ignoreException(IOException.class)
-                .untilAsserted(() -> assertThat(problem(node, kind).path("objects").values())
-                        .map(object -> object.path("name").asString() + " " + object.path("severity").asString())
-                        .containsExactlyInAnyOrder(namesAndSeverities));
+                .untilAsserted(
+                        () -> assertThat(problem(node, kind).path("objects").values())
+                                .map(object -> object.path("name").asString() + " "
+                                        + object.path("severity").asString())
+                                .containsExactlyInAnyOrder(namesAndSeverities));
     }
 
     @Test
@@ -248,16 +255,19 @@ class DiscardEvidenceIT {
     }
 
     private void awaitSamples(int node) {
-        await().untilAsserted(() -> assertThat(cluster.ctl(node, "list_discards", "orders").out())
+        await().untilAsserted(() -> assertThat(
+                        cluster.ctl(node, "list_discards", "orders").out())
                 .contains("batch-of-30", "max-length = 0 in policy 'all'"));
-        await().untilAsserted(() -> assertThat(cluster.ctl(node, "list_discards", "--exchange", "amq.direct").out())
+        await().untilAsserted(() -> assertThat(cluster.ctl(node, "list_discards", "--exchange", "amq.direct")
+                        .out())
                 .contains("batch-of-30"));
     }
 
     private void awaitExpected(int... nodes) {
         for (int node : nodes) {
             await().ignoreException(IOException.class)
-                    .untilAsserted(() -> assertThat(discards(node)).as("node %d", node).isEqualTo(expected));
+                    .untilAsserted(
+                            () -> assertThat(discards(node)).as("node %d", node).isEqualTo(expected));
         }
     }
 
@@ -268,7 +278,10 @@ class DiscardEvidenceIT {
                 .json();
         for (JsonNode item : list.at("/discards/items")) {
             String key = String.join(
-                    " ", item.path("type").asString(), item.path("name").asString(), item.path("reason").asString());
+                    " ",
+                    item.path("type").asString(),
+                    item.path("name").asString(),
+                    item.path("reason").asString());
             counts.put(key, item.path("messages").asLong());
         }
         return counts;

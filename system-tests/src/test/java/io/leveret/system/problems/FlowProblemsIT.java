@@ -40,7 +40,9 @@ class FlowProblemsIT {
     static void start() throws Exception {
         cluster = Cluster.start("flow-problems", 3);
         cluster.policy(
-                "quick", "^(?!large|unmirrored)", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\",\"diagnosis-period\":3000}");
+                "quick",
+                "^(?!large|unmirrored)",
+                "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\",\"diagnosis-period\":3000}");
         probe = new ProblemProbe(cluster, 3);
         connection = cluster.connect(2);
         channel = connection.createChannel();
@@ -186,11 +188,15 @@ class FlowProblemsIT {
         fill("prices", 0, Map.of("x-message-deduplication", true, "x-deduplication-header", "message_id", TTL, 0));
         for (int i = 0; i < 3; i++) {
             channel.basicPublish(
-                    "", "prices", new AMQP.BasicProperties.Builder().messageId("resent").build(), new byte[1]);
+                    "",
+                    "prices",
+                    new AMQP.BasicProperties.Builder().messageId("resent").build(),
+                    new byte[1]);
         }
         Future<?> expiring = every(200, own -> publish(own, "", "prices", 1));
         assertThat(see(ProblemKind.DISCARDING, "prices").evidence()).doesNotContain("duplicate");
-        await().until(() -> !probe.query("ALERTS{problem='discarding',reason='expired',instance!=''}").isEmpty());
+        await().until(() -> !probe.query("ALERTS{problem='discarding',reason='expired',instance!=''}")
+                .isEmpty());
 
         ConsoleSession browser = new ConsoleSession(cluster.adminUrl());
         Matcher link = Pattern.compile("href=\"(/silences\\?[^\"]*)\"")
@@ -215,11 +221,13 @@ class FlowProblemsIT {
         AffectedObject rejected = see(ProblemKind.DISCARDING, "prices");
         assertThat(rejected.reason()).isEqualTo("rejected");
         assertThat(rejected.evidence()).doesNotContain("expired");
-        await().until(() -> !probe.query("ALERTS{problem='discarding',reason='rejected'}").isEmpty());
+        await().until(() ->
+                !probe.query("ALERTS{problem='discarding',reason='rejected'}").isEmpty());
 
         cluster.ctlOrFail(1, "set_silence", "prices", "discarding");
         awaitGone(ProblemKind.DISCARDING);
-        await().until(() -> probe.query("ALERTS{problem='discarding',reason='rejected'}").isEmpty());
+        await().until(() ->
+                probe.query("ALERTS{problem='discarding',reason='rejected'}").isEmpty());
         assertThat(cluster.ctlOrFail(3, "list_silences", "name", "kind", "reason"))
                 .contains("prices\tdiscarding\tall", "prices\tdiscarding:expired\texpired");
         assertThat(browser.get("/queues/%2F/prices").html()).contains("Discarding: all reasons");

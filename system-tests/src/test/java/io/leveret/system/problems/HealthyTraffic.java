@@ -145,8 +145,8 @@ final class HealthyTraffic implements AutoCloseable {
     }
 
     private MqttClient connectMqtt(int node, String id, boolean isClean) throws MqttException {
-        MqttClient client =
-                new MqttClient("tcp://" + cluster.host(node) + ":" + cluster.mqttPort(node), id, new MemoryPersistence());
+        MqttClient client = new MqttClient(
+                "tcp://" + cluster.host(node) + ":" + cluster.mqttPort(node), id, new MemoryPersistence());
         MqttConnectOptions options = new MqttConnectOptions();
         options.setCleanSession(isClean);
         options.setUserName("guest");

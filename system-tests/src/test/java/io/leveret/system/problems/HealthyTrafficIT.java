@@ -23,7 +23,11 @@ class HealthyTrafficIT {
                     .valueStream()
                     .noneMatch(flag -> flag.path("state").asString().equals("disabled")));
             try (ProblemProbe probe = new ProblemProbe(cluster, 3)) {
-                await().until(() -> probe.query("leveret_problems_unknown_nodes == 0 unless on () ALERTS{alertname!~'%s'}".formatted(OF_MACHINE)).size() == 3);
+                await().until(() ->
+                        probe.query("leveret_problems_unknown_nodes == 0 unless on () ALERTS{alertname!~'%s'}"
+                                                .formatted(OF_MACHINE))
+                                        .size()
+                                == 3);
                 long start = System.nanoTime();
                 try (HealthyTraffic traffic = new HealthyTraffic(cluster)) {
                     await().pollInSameThread()
@@ -36,7 +40,8 @@ class HealthyTrafficIT {
                             });
                     assertThat(traffic.received()).containsOnlyKeys(HealthyTraffic.FLOWS);
                 }
-                // These rules have no delays, so this also finds alerts that would only be pending. Two of them depend on
+                // These rules have no delays, so this also finds alerts that would only be pending. Two of them depend
+                // on
                 // the machine: whether it serves a scrape within a second, and what else writes to its disk.
                 long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
                 assertThat(probe.query("max_over_time(ALERTS{alertname!~'%s'}[%ds])".formatted(OF_MACHINE, seconds)))

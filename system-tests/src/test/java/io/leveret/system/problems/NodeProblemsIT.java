@@ -52,17 +52,29 @@ class NodeProblemsIT {
             }
         });
         backend.start();
-        authority = new CertificateBuilder().subject("CN=CA").setIsCertificateAuthority(true).buildSelfSigned();
-        X509Bundle unrelated = validFor(-20, -10).subject("CN=Old CA").setIsCertificateAuthority(true).buildSelfSigned();
+        authority = new CertificateBuilder()
+                .subject("CN=CA")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        X509Bundle unrelated = validFor(-20, -10)
+                .subject("CN=Old CA")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
         Files.writeString(files.resolve("ca.pem"), authority.getCertificatePEM() + unrelated.getCertificatePEM());
         issueCertificate(-1, 1);
         Map<String, String> settings = new HashMap<>(Map.of(
-                "LEVERET_TLS_CERTIFICATE", files.resolve("node.pem").toString(),
-                "LEVERET_TLS_KEY", files.resolve("node.key").toString(),
-                "LEVERET_TLS_CA", files.resolve("ca.pem").toString(),
-                "LEVERET_TLS_CLUSTER", "true",
-                "LEVERET_AUTH_BACKENDS", "internal,http",
-                "LEVERET_CONNECTION_MAX", "10"));
+                "LEVERET_TLS_CERTIFICATE",
+                files.resolve("node.pem").toString(),
+                "LEVERET_TLS_KEY",
+                files.resolve("node.key").toString(),
+                "LEVERET_TLS_CA",
+                files.resolve("ca.pem").toString(),
+                "LEVERET_TLS_CLUSTER",
+                "true",
+                "LEVERET_AUTH_BACKENDS",
+                "internal,http",
+                "LEVERET_CONNECTION_MAX",
+                "10"));
         for (String check : List.of("USER", "VHOST", "RESOURCE", "TOPIC")) {
             settings.put(
                     "LEVERET_AUTH_HTTP_" + check + "_URL",
@@ -70,7 +82,8 @@ class NodeProblemsIT {
         }
         cluster = Cluster.start("node-problems", 1, settings);
         probe = new ProblemProbe(cluster, 1);
-        await("neither a short-lived certificate nor an unused CA is a problem").until(() -> probe.list().isHealthy());
+        await("neither a short-lived certificate nor an unused CA is a problem")
+                .until(() -> probe.list().isHealthy());
     }
 
     @AfterAll
@@ -138,7 +151,9 @@ class NodeProblemsIT {
         await().until(() -> probe.list().toString().contains("expired 3 days ago"));
         assertThat(worst(ProblemKind.CERTIFICATE_EXPIRING, NODE).level()).isEqualTo(ProblemSeverity.CRITICAL);
 
-        Files.writeString(files.resolve("node.pem"), validFor(0, 365).buildIssuedBy(authority).getCertificatePEM());
+        Files.writeString(
+                files.resolve("node.pem"),
+                validFor(0, 365).buildIssuedBy(authority).getCertificatePEM());
         await().untilAsserted(() -> assertThat(cluster.directory().resolve("rabbit1.log"))
                 .content()
                 .contains("the previous ones stay in use"));
@@ -183,7 +198,8 @@ class NodeProblemsIT {
     void aFederationLinkKeepsItsStartTimeWhileItReconnects() throws Exception {
         String upstream = "{\"uri\":\"amqp://nobody:s3cret@127.0.0.1:%d\",\"reconnect-delay\":1}";
         cluster.ctlOrFail(1, "set_parameter", "federation-upstream", "far", upstream.formatted(cluster.amqpPort(1)));
-        cluster.ctlOrFail(1, "set_policy", "--apply-to", "exchanges", "far", "^amq.fanout$", "{\"federation-upstream\":\"far\"}");
+        cluster.ctlOrFail(
+                1, "set_policy", "--apply-to", "exchanges", "far", "^amq.fanout$", "{\"federation-upstream\":\"far\"}");
         AffectedObject link = worst(ProblemKind.BRIDGE_DOWN, "amq.fanout from far");
         assertThat(link.evidence()).doesNotContain("s3cret");
         assertThat(probe.follow(link.nextStep())).contains("amq.fanout");

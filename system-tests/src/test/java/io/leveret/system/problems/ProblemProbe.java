@@ -30,7 +30,8 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class ProblemProbe implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-    private static final Pattern TITLE = Pattern.compile("(?s)<(\\w+)[^>]* class=\"(?:[^\"]* )?title[ \"][^>]*>(.*?)</\\1>");
+    private static final Pattern TITLE =
+            Pattern.compile("(?s)<(\\w+)[^>]* class=\"(?:[^\"]* )?title[ \"][^>]*>(.*?)</\\1>");
 
     private final Cluster cluster;
     private final int nodes;
@@ -43,7 +44,8 @@ public final class ProblemProbe implements AutoCloseable {
         this.cluster = cluster;
         this.nodes = nodes;
         session = new ConsoleSession(cluster.adminUrl());
-        prometheus = new Prometheus(cluster, nodes, Files.readString(Prometheus.RULES).replaceAll("(?m)^( +for:) .*", "$1 0s"));
+        prometheus = new Prometheus(
+                cluster, nodes, Files.readString(Prometheus.RULES).replaceAll("(?m)^( +for:) .*", "$1 0s"));
     }
 
     /** Sends commands to this node from now on, instead of to the first whose process runs. */
@@ -72,7 +74,9 @@ public final class ProblemProbe implements AutoCloseable {
             ProblemList list = list();
             Problem problem = find(list, kind, object).orElseThrow(() -> new AssertionError("the API has " + list));
             assertInPrometheus(kind, problem, causeOf(problem, list));
-            assertThat(titlesInOverview(kind, problem.severity())).as("the overview").contains(problem.title());
+            assertThat(titlesInOverview(kind, problem.severity()))
+                    .as("the overview")
+                    .contains(problem.title());
             assertThat(find(listOfCli(), kind, object).map(ProblemProbe::describe))
                     .as("the CLI")
                     .contains(describe(problem));
@@ -86,7 +90,8 @@ public final class ProblemProbe implements AutoCloseable {
         awaitAsserted("the end of " + kind.word(), () -> {
             assertThat(find(list(), kind, "")).as("the API").isEmpty();
             assertThat(prometheus.query(
-                            "leveret_problems{kind='%1$s'} > 0 or ALERTS{problem='%1$s',reason='',protocol=''}".formatted(kind.word())))
+                            "leveret_problems{kind='%1$s'} > 0 or ALERTS{problem='%1$s',reason='',protocol=''}"
+                                    .formatted(kind.word())))
                     .as("Prometheus")
                     .isEmpty();
             assertThat(titlesInOverview(kind, "")).as("the overview").isEmpty();
@@ -111,7 +116,9 @@ public final class ProblemProbe implements AutoCloseable {
         Path output = Files.createTempFile(cluster.directory(), "remedy", ".out");
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", step.command());
         builder.environment().putAll(cluster.commandEnvironment(node()));
-        Process process = builder.redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Process process = builder.redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         process.getOutputStream().close();
         assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as("%s ends", step.command())
@@ -151,12 +158,15 @@ public final class ProblemProbe implements AutoCloseable {
     /** @param severity an empty string for any */
     private List<String> titlesInOverview(ProblemKind kind, String severity) throws Exception {
         String html = session.get("/").html();
-        assertThat(html.contains("id=\"problems\"")).as("the overview has #problems").isTrue();
+        assertThat(html.contains("id=\"problems\""))
+                .as("the overview has #problems")
+                .isTrue();
         return Pattern.compile("<[^>]* data-kind=\"" + kind.word() + "\"[^>]*>")
                 .matcher(html)
                 .results()
                 .filter(entry -> entry.group().contains("data-severity=\"" + severity))
-                .flatMap(entry -> TITLE.matcher(html.substring(entry.end())).results().limit(1))
+                .flatMap(entry ->
+                        TITLE.matcher(html.substring(entry.end())).results().limit(1))
                 .map(title -> ConsoleSession.Page.unescape(title.group(2).replaceAll("<[^>]*>", ""))
                         .strip())
                 .toList();
@@ -171,14 +181,18 @@ public final class ProblemProbe implements AutoCloseable {
     private int node() {
         return chosenNode != 0
                 ? chosenNode
-                : IntStream.rangeClosed(1, nodes).filter(cluster::isRunning).findFirst().orElseThrow();
+                : IntStream.rangeClosed(1, nodes)
+                        .filter(cluster::isRunning)
+                        .findFirst()
+                        .orElseThrow();
     }
 
     private static Optional<Problem> find(ProblemList list, ProblemKind kind, String object) {
         return list.flatten()
                 .filter(problem -> problem.hasKind(kind))
                 .filter(problem -> object.isEmpty()
-                        || problem.objects().stream().anyMatch(each -> each.name().equals(object)))
+                        || problem.objects().stream()
+                                .anyMatch(each -> each.name().equals(object)))
                 .findFirst();
     }
 

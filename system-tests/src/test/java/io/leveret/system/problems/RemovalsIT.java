@@ -68,13 +68,18 @@ class RemovalsIT {
         script.queuePurge("invoices");
         script.queuePurge("invoices");
 
-        awaitEntries("invoices", "guest|amqp|purge|7 messages were dropped", "guest|amqp|delete|50 messages were dropped");
-        String page = new ConsoleSession(cluster.adminUrl()).get("/queues/%2F/invoices").html();
+        awaitEntries(
+                "invoices", "guest|amqp|purge|7 messages were dropped", "guest|amqp|delete|50 messages were dropped");
+        String page = new ConsoleSession(cluster.adminUrl())
+                .get("/queues/%2F/invoices")
+                .html();
         assertThat(page.substring(page.indexOf("id=\"discards\"")).split("</section>", 2)[0])
-                .containsSubsequence("Purged at", "7 messages", "Deleted at", "guest, by AMQP", "50 messages", "release-script");
+                .containsSubsequence(
+                        "Purged at", "7 messages", "Deleted at", "guest, by AMQP", "50 messages", "release-script");
         assertThat(cluster.directory().resolve("rabbit2.log"))
                 .content()
-                .containsPattern("guest, by AMQP: Deleted queue invoices in vhost /. 50 messages .* -> .*release-script");
+                .containsPattern(
+                        "guest, by AMQP: Deleted queue invoices in vhost /. 50 messages .* -> .*release-script");
     }
 
     @Test
@@ -109,7 +114,8 @@ class RemovalsIT {
         List<String> temporary = List.of(
                 script.queueDeclare("quiet.exclusive", false, true, false, null).getQueue(),
                 script.queueDeclare("quiet.auto", true, false, true, null).getQueue(),
-                script.queueDeclare("quiet.reply", false, false, false, Map.of("x-expires", 600_000)).getQueue(),
+                script.queueDeclare("quiet.reply", false, false, false, Map.of("x-expires", 600_000))
+                        .getQueue(),
                 script.queueDeclare("", true, false, false, null).getQueue());
         for (String queue : temporary) {
             publish("", queue, 1);
@@ -121,7 +127,8 @@ class RemovalsIT {
         Map<String, Object> deadLettering = Map.of("x-dead-letter-exchange", "", "x-dead-letter-routing-key", "dead");
         producer.queueDeclare("quiet.rejected", true, false, false, deadLettering);
         publish("", "quiet.rejected", 1);
-        script.basicReject(script.basicGet("quiet.rejected", false).getEnvelope().getDeliveryTag(), false);
+        script.basicReject(
+                script.basicGet("quiet.rejected", false).getEnvelope().getDeliveryTag(), false);
         script.queueDelete("quiet.rejected");
         script.queueDelete("dead");
 
@@ -178,7 +185,8 @@ class RemovalsIT {
 
         awaitEntries("mqtt-subscription-cleanedqos1", "guest|mqtt|delete|4 messages were dropped");
         awaitEntries("mqtt-subscription-expiredqos1", "|node|delete|2 messages were dropped");
-        assertThat(cluster.get("/api/timeline?topic=sessions&text=mqtt-subscription").size())
+        assertThat(cluster.get("/api/timeline?topic=sessions&text=mqtt-subscription")
+                        .size())
                 .isEqualTo(2);
         assertThat(cluster.get("/api/problems?limit=1000").toString()).doesNotContain("mqtt-subscription");
     }
@@ -236,7 +244,8 @@ class RemovalsIT {
                     .findAny()
                     .orElseThrow();
             assertThat(problem.severity()).isEqualTo("info");
-            assertThat(queue.evidence()).startsWith("It was deleted by guest, by AMQP: 1 message was dropped. The connection was");
+            assertThat(queue.evidence())
+                    .startsWith("It was deleted by guest, by AMQP: 1 message was dropped. The connection was");
 
             probe.follow(queue.nextStep());
             probe.awaitGone(ProblemKind.MESSAGES_REMOVED, "-it's gone");
@@ -248,11 +257,11 @@ class RemovalsIT {
     /** The entries have the stored form of release 1.3.0, which has no summary. */
     @Test
     void thePageAndTheCliShowEveryOperationAndEventAsASentence() throws Exception {
-        List<String[]> rows = Files.readAllLines(
-                        Cluster.HOME.resolve("shared-model/src/test/resources/timeline-sentences.txt"))
-                .stream()
-                .map(line -> line.split(" \\| "))
-                .toList();
+        List<String[]> rows =
+                Files.readAllLines(Cluster.HOME.resolve("shared-model/src/test/resources/timeline-sentences.txt"))
+                        .stream()
+                        .map(line -> line.split(" \\| "))
+                        .toList();
         List<TimelineEntry> entries = rows.stream()
                 .map(row -> new TimelineEntry(
                         UUID.randomUUID().toString(),
@@ -311,7 +320,8 @@ class RemovalsIT {
 
     /** Returns the user, via, verb and first sentence of the reason of an object's entries, newest first. */
     private static List<String> entries(String name) throws Exception {
-        Collection<JsonNode> entries = cluster.get("/api/timeline?topic=all&name=" + name).values();
+        Collection<JsonNode> entries =
+                cluster.get("/api/timeline?topic=all&name=" + name).values();
         return entries.stream()
                 .map(entry -> String.join(
                         "|",

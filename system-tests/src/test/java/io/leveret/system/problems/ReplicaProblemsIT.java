@@ -31,7 +31,8 @@ class ReplicaProblemsIT {
     void theProblemsOfOneNodeAreListedByEveryNode(@TempDir Path files) throws Exception {
         ErrorLines.expect("corrupt", "disk is not responding");
         // With these deadlines, the cluster keeps waiting for a frozen mirror.
-        Map<String, String> settings = new HashMap<>(Map.of("LEVERET_NET_TICKTIME", "300", "LEVERET_MIRROR_DEADLINE_SECONDS", "300"));
+        Map<String, String> settings =
+                new HashMap<>(Map.of("LEVERET_NET_TICKTIME", "300", "LEVERET_MIRROR_DEADLINE_SECONDS", "300"));
         try (Cluster cluster = Cluster.start("replica-problems", 3, settings);
                 ProblemProbe probe = new ProblemProbe(cluster, 3)) {
             cluster.policy("ha", "^mirrored$", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"manual\"}");
@@ -42,8 +43,9 @@ class ReplicaProblemsIT {
             settings.put("HANGING_DISK", files.resolve("hanging").toString());
             cluster.restart(3);
 
-            AffectedObject queue =
-                    probe.awaitProblem(ProblemKind.REPLICA_FAULTY, "mirrored").objects().get(0);
+            AffectedObject queue = probe.awaitProblem(ProblemKind.REPLICA_FAULTY, "mirrored")
+                    .objects()
+                    .get(0);
             assertThat(queue.evidence()).contains(NODE + " has lost messages");
             probe.follow(queue.nextStep());
             probe.awaitGone(ProblemKind.REPLICA_FAULTY);
@@ -62,7 +64,8 @@ class ReplicaProblemsIT {
             cluster.signal(3, "STOP");
             try {
                 channel.basicPublish("", "mirrored", MessageProperties.PERSISTENT_BASIC, new byte[1]);
-                assertThat(probe.awaitProblem(ProblemKind.COMMITS_STALLED, "mirrored").evidence())
+                assertThat(probe.awaitProblem(ProblemKind.COMMITS_STALLED, "mirrored")
+                                .evidence())
                         .contains("lacks acks from " + NODE);
             } finally {
                 cluster.signal(3, "CONT");
@@ -93,13 +96,18 @@ class ReplicaProblemsIT {
         cluster.ctlOrFail(3, "join_cluster", Cluster.name(1));
         cluster.ctlOrFail(3, "start_app");
 
-        AffectedObject node =
-                probe.awaitProblem(ProblemKind.MESSAGES_SET_ASIDE, NODE).objects().get(0);
+        AffectedObject node = probe.awaitProblem(ProblemKind.MESSAGES_SET_ASIDE, NODE)
+                .objects()
+                .get(0);
         assertThat(node.level()).isEqualTo(ProblemSeverity.WARNING);
         assertThat(node.evidence()).contains("10 messages of queue", "single");
         probe.useNode(3);
-        for (String row : probe.follow(node.nextStep()).lines().filter(line -> line.contains("\t/\t")).toList()) {
-            cluster.ctlOrFail(3, row.contains("single") ? "restore_set_aside" : "discard_set_aside", row.split("\t")[0]);
+        for (String row : probe.follow(node.nextStep())
+                .lines()
+                .filter(line -> line.contains("\t/\t"))
+                .toList()) {
+            cluster.ctlOrFail(
+                    3, row.contains("single") ? "restore_set_aside" : "discard_set_aside", row.split("\t")[0]);
         }
         probe.awaitGone(ProblemKind.MESSAGES_SET_ASIDE);
     }

@@ -126,7 +126,8 @@ final class Operator implements AutoCloseable {
     /** Opens the details of the overview's problem of this kind, once it is listed. */
     void unfoldsProblem(String kind) {
         await().until(() -> {
-            browser.findElement(By.cssSelector("[data-kind=" + kind + "] summary")).click();
+            browser.findElement(By.cssSelector("[data-kind=" + kind + "] summary"))
+                    .click();
             return true;
         });
     }
@@ -201,7 +202,8 @@ final class Operator implements AutoCloseable {
     /** Returns a property of an element's bounding box, such as "bottom", on a screen of this width. */
     int measures(String selector, String property, int width) {
         screen(width, 600);
-        String script = "scrollTo(0, 0); return document.querySelector(arguments[0]).getBoundingClientRect()[arguments[1]]";
+        String script =
+                "scrollTo(0, 0); return document.querySelector(arguments[0]).getBoundingClientRect()[arguments[1]]";
         return ((Number) browser.executeScript(script, selector, property)).intValue();
     }
 

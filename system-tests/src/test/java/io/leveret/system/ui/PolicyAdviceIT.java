@@ -52,7 +52,8 @@ class PolicyAdviceIT {
 
     private static void follow(Operator operator, String advice, int row, String key, String value) {
         operator.opens("/");
-        operator.opens(operator.links("#problems .title[href$='/" + QUEUE + "']").get(0));
+        operator.opens(
+                operator.links("#problems .title[href$='/" + QUEUE + "']").get(0));
         operator.reads("#verdict", advice);
         operator.opens("/policies?in=%2F&edit=own");
         operator.enters("Key " + row, key);

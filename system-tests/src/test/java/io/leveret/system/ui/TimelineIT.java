@@ -144,7 +144,9 @@ class TimelineIT {
         cluster.restart(3);
 
         await().untilAsserted(() -> assertThat(summaries())
-                .containsSubsequence("Mirrors on node " + lost + " caught up: 20 queues synchronised", "Node " + lost + " returned"));
+                .containsSubsequence(
+                        "Mirrors on node " + lost + " caught up: 20 queues synchronised",
+                        "Node " + lost + " returned"));
         assertThat(summaries()).filteredOn(each -> each.contains("queue")).hasSize(2);
         await().untilAsserted(() ->
                 assertThat(control.get(3, "/timeline?last=1000")).isEqualTo(control.get(1, "/timeline?last=1000")));
@@ -198,7 +200,10 @@ class TimelineIT {
             control.send(2, "PUT", "/node/disk-limit", "{'bytes':" + usual + "}");
         }
         await().untilAsserted(() -> assertThat(summaries())
-                .containsSubsequence(alarm.replace("raised a", "cleared its"), alarm, "Set the disk limit of node " + Cluster.name(2)));
+                .containsSubsequence(
+                        alarm.replace("raised a", "cleared its"),
+                        alarm,
+                        "Set the disk limit of node " + Cluster.name(2)));
     }
 
     /** Those of this test, the newest first. */

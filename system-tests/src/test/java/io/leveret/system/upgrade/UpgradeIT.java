@@ -83,7 +83,8 @@ class UpgradeIT {
         start(Release.last());
         goForthAndBackUnderLoad();
         // The node that counted this discard has since been killed, downgraded and upgraded.
-        await().untilAsserted(() -> assertThat(problems(3).toString()).contains("\"unknown_nodes\":[]", "\"overflowing\""));
+        await().untilAsserted(
+                        () -> assertThat(problems(3).toString()).contains("\"unknown_nodes\":[]", "\"overflowing\""));
     }
 
     @Test
@@ -300,7 +301,8 @@ class UpgradeIT {
         cluster.restartAdmin(1, 2, 3);
         // An old CLI and an old admin at a new node, and a new admin at an old node.
         assertThat(cluster.get("/api/timeline?last=1000").findValuesAsString("summary"))
-                .containsOnlyOnce("Saved vhost through1", "Saved policy through1 in vhost /", "Saved policy through3 in vhost /");
+                .containsOnlyOnce(
+                        "Saved vhost through1", "Saved policy through1 in vhost /", "Saved policy through3 in vhost /");
     }
 
     /** Node 3 must not take a silence of one reason for one of all reasons. */
@@ -311,11 +313,14 @@ class UpgradeIT {
             ctl(PRESENT, 1, "set_silence", "silenced", "discarding:expired");
             channel.basicPublish("", "silenced", null, new byte[1]);
 
-            assertThat(cluster.ctl(3, "set_silence", "silenced", "discarding:maxlen").err())
+            assertThat(cluster.ctl(3, "set_silence", "silenced", "discarding:maxlen")
+                            .err())
                     .contains("must be one of");
             assertThat(ctl(former, 3, "list_silences")).contains("silenced\tdiscarding:expired");
-            await().until(() ->
-                    cluster.get("/api/diagnoses").at("/discards/items").toString().contains("\"silenced\""));
+            await().until(() -> cluster.get("/api/diagnoses")
+                    .at("/discards/items")
+                    .toString()
+                    .contains("\"silenced\""));
             ctl(former, 1, "clear_silence", "silenced", "discarding:expired");
             channel.queueDelete("silenced");
         }
@@ -437,7 +442,8 @@ class UpgradeIT {
         }
         // An old node that has a timeline stores and lists the entry, although it does not know its topic.
         int reader = cluster.ctl(3, "timeline").err().contains("needs Leveret 1.1.0") ? 1 : 3;
-        await().untilAsserted(() -> assertThat(cluster.ctl(reader, "timeline", "--name", "retries").out())
+        await().untilAsserted(() -> assertThat(
+                        cluster.ctl(reader, "timeline", "--name", "retries").out())
                 .contains("amqp", "1 message was dropped."));
     }
 

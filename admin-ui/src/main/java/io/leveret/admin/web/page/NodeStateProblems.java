@@ -50,7 +50,9 @@ final class NodeStateProblems {
             case MEMORY_ALARM -> nodesWith(cluster, NodeFigures::isMemoryAlarm);
             case DISK_ALARM -> nodesWith(cluster, NodeFigures::isDiskAlarm);
             case MESSAGES_SET_ASIDE ->
-                nodes(cluster, node -> node.setAside() != null && node.setAside().queues() > 0);
+                nodes(
+                        cluster,
+                        node -> node.setAside() != null && node.setAside().queues() > 0);
             case NODE_DRAINED -> nodes(cluster, NodeView::isDrained);
             default -> List.of();
         };

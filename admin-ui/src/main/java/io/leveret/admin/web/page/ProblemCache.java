@@ -67,7 +67,8 @@ public class ProblemCache implements ClusterCache {
         try {
             return queries.find(ProblemOperations.QUERY.at().withBody(query))
                     .map(list -> ProblemSummary.of(list, query, cluster))
-                    .orElseGet(() -> ProblemSummary.unavailable("it needs the upgrade to release 1.4.0", query, cluster));
+                    .orElseGet(
+                            () -> ProblemSummary.unavailable("it needs the upgrade to release 1.4.0", query, cluster));
         } catch (BrokerRefusedException | BrokerUnavailableException e) {
             return ProblemSummary.unavailable("the nodes did not provide it", query, cluster);
         }

@@ -73,8 +73,10 @@ public record ProblemSummary(ProblemList list, String gap) {
         if (!serious.isEmpty()) {
             return Pill.of(
                     list.worst() == ProblemSeverity.CRITICAL ? "bad" : "warn",
-                    nodes + serious.get(0).title()
-                            + (serious.size() == 1 ? "" : " · " + (serious.size() - 1) + " more") + incomplete);
+                    nodes
+                            + serious.get(0).title()
+                            + (serious.size() == 1 ? "" : " · " + (serious.size() - 1) + " more")
+                            + incomplete);
         }
         if (!gap.isEmpty()) {
             return Pill.of("warn", nodes + "list of problems incomplete");

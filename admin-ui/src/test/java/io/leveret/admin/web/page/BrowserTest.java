@@ -323,7 +323,8 @@ class BrowserTest extends BrowserFixture {
 
         browser.get(url("/?frame=1&every=5"));
         await().until(any -> {
-            browser.findElement(By.cssSelector("[data-kind=queue_paused] summary")).click();
+            browser.findElement(By.cssSelector("[data-kind=queue_paused] summary"))
+                    .click();
             return true;
         });
         Problems.show(NODE, Problems.causing(cause, Problems.problem(ProblemKind.QUEUE_PAUSED, 9, queue, queue)));

@@ -110,7 +110,8 @@ class OutcomePanelTest extends AdminTest {
         NODE.shows(exchange + "/discards", new DiscardList(List.of(sample), List.of()));
         NODE.on(
                 "POST " + exchange + "/explain-route",
-                request -> FakeNode.json(200, new RouteExplanation("No queue.", List.of(), List.of(), 0, List.of(), false)));
+                request -> FakeNode.json(
+                        200, new RouteExplanation("No queue.", List.of(), List.of(), 0, List.of(), false)));
 
         assertThat(browser.get(exchange).body()).contains(exchange + "?explain=a%26b#route");
         assertThat(browser.get(exchange + "?explain=a%26b").body()).contains("No queue.", "value=\"a&amp;b\"");

@@ -33,7 +33,8 @@ public final class OutcomeVerbs {
     private static final Option EXCHANGE = Option.flag("--exchange", "The name is that of an exchange, not a queue");
     private static final Option REASON = Option.withValue("--reason", "REASON", "Only the discards with this reason");
     private static final Option ALL = Option.flag("--all", "All queues and exchanges of the vhost, instead of a name");
-    private static final Option KIND = Option.withValue("--kind", "KIND", "Only what is listed under this kind of problem");
+    private static final Option KIND =
+            Option.withValue("--kind", "KIND", "Only what is listed under this kind of problem");
     private static final List<String> COLUMNS =
             List.of("time", "reason", "routing_key", "message_id", "cause", "target");
 
@@ -74,7 +75,8 @@ public final class OutcomeVerbs {
         Operation.Call<Void> request = isAll
                 ? DiscardOperations.ACKNOWLEDGE_VHOST.at(call.vhost())
                 : DiscardOperations.acknowledge(call.vhost(), call.has("exchange"), call.arg(0));
-        MessageRequests.send(call, request.withBody(new DiscardAcknowledgement(call.option("reason"), call.option("kind"))));
+        MessageRequests.send(
+                call, request.withBody(new DiscardAcknowledgement(call.option("reason"), call.option("kind"))));
     }
 
     private static void showOutcomes(Invocation call) {

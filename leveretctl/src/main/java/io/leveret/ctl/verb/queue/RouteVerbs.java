@@ -43,7 +43,8 @@ public final class RouteVerbs {
 
     /** Returns the command line that explains a route in the invocation's vhost. */
     static String command(Invocation call, String exchange, String routingKey) {
-        String start = "leveretctl explain_route" + (call.vhost().equals("/") ? "" : " -p " + NextStep.quote(call.vhost()));
+        String start =
+                "leveretctl explain_route" + (call.vhost().equals("/") ? "" : " -p " + NextStep.quote(call.vhost()));
         return start + (exchange.startsWith("-") || routingKey.startsWith("-") ? " -- " : " ")
                 + NextStep.quote(exchange) + " " + NextStep.quote(routingKey);
     }

@@ -78,10 +78,12 @@ class ProblemVerbsTest extends CtlTest {
     @Test
     void symptomsAreIndentedAndNamesEscaped() {
         List<AffectedObject> queues = List.of(queue("/", "a"), queue("shop", "b\n$ x"));
-        Problem symptom =
-                new Problem("queue_at_risk", "warning", "5 queues", null, 5, queues, "", NextStep.of("Sync."), List.of());
+        Problem symptom = new Problem(
+                "queue_at_risk", "warning", "5 queues", null, 5, queues, "", NextStep.of("Sync."), List.of());
         NextStep start = NextStep.run("Start it.", "start_app");
-        serve(List.of(), new Problem("node_down", "critical", "b is down", 0L, 1, List.of(), "Gone.", start, List.of(symptom)));
+        serve(
+                List.of(),
+                new Problem("node_down", "critical", "b is down", 0L, 1, List.of(), "Gone.", start, List.of(symptom)));
 
         assertThat(run("problems").out().replaceAll("\\d+ days", "N days")).isEqualTo("""
                 CRITICAL: b is down [node_down]
@@ -102,7 +104,8 @@ class ProblemVerbsTest extends CtlTest {
     @Test
     void theNodeAppliesTheFilters() {
         serve(List.of());
-        answers.put("GET " + VhostOperations.GET.at("shop").withoutStats().target().replace("/control", ""), "200 {}");
+        answers.put(
+                "GET " + VhostOperations.GET.at("shop").withoutStats().target().replace("/control", ""), "200 {}");
 
         Run run = run("problems", "-p", "shop", "--kind", "node_down", "--severity", "critical", "--limit", "50");
 

@@ -52,7 +52,8 @@ class RouteVerbsTest extends CtlTest {
 
         assertThat(run("explain_route", "--mqtt-topic", "a/b").err()).contains("older release");
         assertThat(requests).containsExactly(REQUEST + " {\"mqtt_topic\":\"a/b\",\"properties\":{}}");
-        assertThat(run("explain_route", "x", "k", "--mqtt-topic", "a/b").status()).isEqualTo(65);
+        assertThat(run("explain_route", "x", "k", "--mqtt-topic", "a/b").status())
+                .isEqualTo(65);
         assertThat(run("explain_route", "x").status()).isEqualTo(64);
     }
 }

@@ -4,8 +4,8 @@ import io.leveret.model.VhostName;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.PolicyValues;
-import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.model.definition.QueueDefinition;
+import io.leveret.model.definition.ResolvedSettings;
 import io.leveret.model.view.DiscardCause;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.EffectivePolicy;
@@ -58,6 +58,8 @@ record CauseResolver(DefinitionsImage image, VhostName vhost, ResolvedSettings s
 
     /** Returns the property for which a queue was lost with its node, or null if it is durable or unknown. */
     static @Nullable DiscardCause ofLoss(@Nullable QueueDefinition queue) {
-        return queue == null || queue.isDurable() ? null : new DiscardCause(DiscardCause.QUEUE, null, "durable", "false");
+        return queue == null || queue.isDurable()
+                ? null
+                : new DiscardCause(DiscardCause.QUEUE, null, "durable", "false");
     }
 }

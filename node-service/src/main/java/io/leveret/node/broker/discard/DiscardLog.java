@@ -155,7 +155,8 @@ public final class DiscardLog implements DiscardHistory {
         VhostName vhost = record.subject().vhostName();
         return isDeletedAfter(vhost, record.position())
                 || (record.id().incarnation() == Id.EXCHANGE
-                        && isDeletedAfter(new ExchangeName(vhost, record.subject().name()), record.position()));
+                        && isDeletedAfter(
+                                new ExchangeName(vhost, record.subject().name()), record.position()));
     }
 
     private boolean isDeletedAfter(Object name, long earlierPosition) {
@@ -169,9 +170,8 @@ public final class DiscardLog implements DiscardHistory {
             return;
         }
         DeletionMeter previous = deletionMeters.remove(subject);
-        DiscardMeter meter = previous == null || table.get(previous.id) == null
-                ? new DiscardMeter(reason)
-                : previous.meter;
+        DiscardMeter meter =
+                previous == null || table.get(previous.id) == null ? new DiscardMeter(reason) : previous.meter;
         meter.add(count, now(), subject.periodMillis());
         meter.onSampled(sample);
         Id id = read(meter, new Source(Id.DELETIONS, subject, leaderPosition, List::of));
@@ -241,7 +241,8 @@ public final class DiscardLog implements DiscardHistory {
         Subject subject = record.subject();
         long count = record.reading().count();
         if (subject.periodMillis() == 0
-                || Expectations.isIntended(key.name(), key.reason(), record.reading().cause(), subject.isTemporary())
+                || Expectations.isIntended(
+                        key.name(), key.reason(), record.reading().cause(), subject.isTemporary())
                 || (record.isDeleted()
                         ? subject.isTemporary() || record.unacknowledged() == 0
                         : isSilenced(record, totals.image()))) {
@@ -286,7 +287,8 @@ public final class DiscardLog implements DiscardHistory {
         delta.exchangesDeleted().forEach(exchange -> onDeleted(exchange.name()));
         if (!delta.vhostsDeleted().isEmpty()) {
             hasPurged |= table.removeIf(table.all(), record -> isPurged(record, delta));
-            hasPurged |= omissions.entrySet()
+            hasPurged |= omissions
+                    .entrySet()
                     .removeIf(entry -> entry.getValue().position() < newPosition
                             && delta.vhostsDeleted().contains(new VhostName(entry.getKey())));
         }

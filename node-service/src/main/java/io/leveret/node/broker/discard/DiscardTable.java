@@ -28,8 +28,8 @@ final class DiscardTable {
     private final Consumer<DiscardRecord> evictionListener;
     private final NavigableMap<Id, Slot> byId = new TreeMap<>();
     private final NavigableMap<Long, Slot> bySequence = new TreeMap<>();
-    private final NavigableSet<Slot> byWeight = new TreeSet<>(
-            Comparator.comparingLong(Slot::weight).thenComparing(slot -> slot.record.id()));
+    private final NavigableSet<Slot> byWeight =
+            new TreeSet<>(Comparator.comparingLong(Slot::weight).thenComparing(slot -> slot.record.id()));
     private long bytes;
     private long sequence;
 

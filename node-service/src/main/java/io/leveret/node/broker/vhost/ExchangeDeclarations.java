@@ -178,7 +178,8 @@ final class ExchangeDeclarations {
         return ignoreNotFound(removals.fetchCounts(delayed)
                 .thenCompose(counts -> submitter.submit(change).thenApply(outcome -> {
                     removals.report(Removal.ofDeletion(
-                            name, counts == null ? DroppedMessages.UNKNOWN : DroppedMessages.exactly(counts.messages())));
+                            name,
+                            counts == null ? DroppedMessages.UNKNOWN : DroppedMessages.exactly(counts.messages())));
                     return outcome;
                 })));
     }

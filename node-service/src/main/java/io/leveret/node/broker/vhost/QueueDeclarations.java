@@ -57,7 +57,11 @@ final class QueueDeclarations {
     private final QueueDeletions deletions;
 
     QueueDeclarations(
-            VhostName vhost, VhostServices services, DefinitionSubmitter submitter, ExclusiveQueues exclusives, RemovalReporter removals) {
+            VhostName vhost,
+            VhostServices services,
+            DefinitionSubmitter submitter,
+            ExclusiveQueues exclusives,
+            RemovalReporter removals) {
         this.vhost = vhost;
         this.services = services;
         this.submitter = submitter;

@@ -117,8 +117,8 @@ final class QueueDeletions {
         return queue.drainDeadLetters()
                 .thenCompose(pending -> isReported
                         ? countUnacked(queue)
-                                .thenCompose(
-                                        unacked -> report(queue, deleteDrained(queue, change, request, pending), unacked))
+                                .thenCompose(unacked ->
+                                        report(queue, deleteDrained(queue, change, request, pending), unacked))
                         : deleteDrained(queue, change, request, pending));
     }
 

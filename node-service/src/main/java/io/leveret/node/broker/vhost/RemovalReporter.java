@@ -28,7 +28,8 @@ final class RemovalReporter {
 
     /** Whether the queue's removals are to be reported. Must be called while the queue exists. */
     boolean covers(QueueName name) {
-        QueueDefinition queue = listener == null ? null : services.definitions().image().queue(name);
+        QueueDefinition queue =
+                listener == null ? null : services.definitions().image().queue(name);
         return queue != null && Removal.isRecorded(queue);
     }
 

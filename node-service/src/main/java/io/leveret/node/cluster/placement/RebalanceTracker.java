@@ -50,7 +50,13 @@ public final class RebalanceTracker {
                 .filter(entry -> hasTargetLeader(image, entry))
                 .count();
         return new RebalanceProgress(
-                targets.size(), moved, isFinished, plan.replicaMoves().size(), replicasMoved.get(), plan.notes(), isCancelled);
+                targets.size(),
+                moved,
+                isFinished,
+                plan.replicaMoves().size(),
+                replicasMoved.get(),
+                plan.notes(),
+                isCancelled);
     }
 
     /** Whether the queue has its target leader, or has been deleted. */

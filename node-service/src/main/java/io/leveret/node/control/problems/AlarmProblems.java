@@ -53,7 +53,8 @@ public final class AlarmProblems implements ProblemSource {
         if (stalls.isStalled()) {
             String evidence = "A disk operation has taken longer than "
                     + DiagnosisFormat.duration(stalls.deadline().toMillis()) + ". The node's log names the file.";
-            findings.add(Finding.ofNode(ProblemKind.DISK_HANGING, node, evidence).since(stallSince));
+            findings.add(
+                    Finding.ofNode(ProblemKind.DISK_HANGING, node, evidence).since(stallSince));
         }
         return findings;
     }
@@ -76,7 +77,10 @@ public final class AlarmProblems implements ProblemSource {
                 + ". The alarm ends at " + size(disk.clearBytes()) + ".";
         String advice = ProblemKind.DISK_ALARM.nextStep()
                 + " If the limit is too high, lower it with set_disk_free_limit. For the queues of other vhosts, add -p.";
-        return alarm(ProblemKind.DISK_ALARM, evidence, NextStep.run(advice, "list_queues", "name", "messages", "message_bytes"));
+        return alarm(
+                ProblemKind.DISK_ALARM,
+                evidence,
+                NextStep.run(advice, "list_queues", "name", "messages", "message_bytes"));
     }
 
     /** The alarm of a witness blocks no publisher and delays no synchronisation. */
@@ -84,7 +88,8 @@ public final class AlarmProblems implements ProblemSource {
         return isWitness
                 ? Finding.ofNode(ProblemKind.WITNESS_ALARM, node, evidence + " Clients are not affected.")
                         .reason(kind.word())
-                : Finding.ofNode(kind, node, evidence + " Consumers are not affected.").nextStep(step);
+                : Finding.ofNode(kind, node, evidence + " Consumers are not affected.")
+                        .nextStep(step);
     }
 
     private static String size(long bytes) {

@@ -28,7 +28,8 @@ public record BacklogProblems(ClusterView cluster, NodeClock clock) implements P
         Diagnosis diagnosis = backlog.diagnosis();
         ProblemKind kind = ProblemKind.forDiagnosis(Objects.requireNonNull(DiagnosisKind.of(diagnosis.kind())));
         // The text may start with a client's name, so it cannot be capitalised.
-        String evidence = "It has " + DiagnosisFormat.count(backlog.messages(), "message") + "; " + diagnosis.text() + ".";
+        String evidence =
+                "It has " + DiagnosisFormat.count(backlog.messages(), "message") + "; " + diagnosis.text() + ".";
         return Finding.ofQueue(kind, queue, evidence)
                 .severity(diagnosis.isCritical() ? ProblemSeverity.CRITICAL : ProblemSeverity.WARNING)
                 .since(now - diagnosis.seconds() * 1_000)

@@ -42,12 +42,18 @@ public record BridgeProblems(NodeName node, BridgeManager bridges, Supplier<@Nul
         String advice = ProblemKind.BRIDGE_DOWN.nextStep();
         NextStep step = label.kind() == BridgePlan.Kind.SHOVEL && !plan.isNodeLocal()
                 ? NextStep.runOn(
-                        advice + (plan.reconnectSeconds() == 0 ? " Without a reconnect delay, the shovel then needs a restart." : " A restart retries immediately."),
+                        advice
+                                + (plan.reconnectSeconds() == 0
+                                        ? " Without a reconnect delay, the shovel then needs a restart."
+                                        : " A restart retries immediately."),
                         label.vhost().value(),
                         label.name(),
                         "restart_shovel")
                 : showStatus(advice, label.kind());
-        return finding(ProblemKind.BRIDGE_DOWN, bridge, "is down: " + bridge.progress().reason())
+        return finding(
+                        ProblemKind.BRIDGE_DOWN,
+                        bridge,
+                        "is down: " + bridge.progress().reason())
                 .nextStep(step);
     }
 
@@ -67,7 +73,8 @@ public record BridgeProblems(NodeName node, BridgeManager bridges, Supplier<@Nul
     private Finding finding(ProblemKind kind, BridgeManager.RunningBridge bridge, String state) {
         BridgePlan.Label label = bridge.plan().label();
         String evidence = "On " + node + ", " + bridge.plan().displayName() + " " + state + ".";
-        return Finding.of(kind, ObjectType.BRIDGE, label.vhost().value(), name(label.name(), label.upstream()), evidence)
+        return Finding.of(
+                        kind, ObjectType.BRIDGE, label.vhost().value(), name(label.name(), label.upstream()), evidence)
                 .reason(label.kind().lowerCaseName())
                 .since(bridge.progress().troubleSinceMillis());
     }

@@ -72,7 +72,8 @@ public record DiscardProblems(DiscardHistory history, Supplier<DefinitionsImage>
                         .add(rate(total, now));
             }
         }
-        return byObject.values().stream().map(reasons -> reasons.stream().sorted(WORST_FIRST).toList());
+        return byObject.values().stream()
+                .map(reasons -> reasons.stream().sorted(WORST_FIRST).toList());
     }
 
     /**

@@ -24,7 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param objects the worst objects, worst first; never empty
  * @param nextStep what holds for all objects, including those that are not listed
  */
-record FindingGroup(String kind, @Nullable String cause, long count, @Nullable Long since, List<AffectedObject> objects, NextStep nextStep) {
+record FindingGroup(
+        String kind,
+        @Nullable String cause,
+        long count,
+        @Nullable Long since,
+        List<AffectedObject> objects,
+        NextStep nextStep) {
     /** Groups keep this many objects even if fewer are requested, to recognise those that several nodes report. */
     static final int MIN_OBJECTS = 100;
 
@@ -34,7 +40,8 @@ record FindingGroup(String kind, @Nullable String cause, long count, @Nullable L
     static List<FindingGroup> of(Collection<Finding> findings, ProblemQuery query) {
         Map<Key, List<AffectedObject>> byKey = new LinkedHashMap<>();
         for (Finding finding : findings) {
-            if (query.includesVhost(finding.vhost()) && query.grants(finding.kind().tag())) {
+            if (query.includesVhost(finding.vhost())
+                    && query.grants(finding.kind().tag())) {
                 ProblemKind cause = finding.cause();
                 byKey.computeIfAbsent(
                                 new Key(finding.kind().word(), cause == null ? null : cause.word()),
@@ -62,7 +69,8 @@ record FindingGroup(String kind, @Nullable String cause, long count, @Nullable L
         all.addAll(other.objects);
         List<AffectedObject> distinct = worstOfEach(all);
         long total = count + other.count - (all.size() - distinct.size());
-        NextStep step = sharedStep(kind, total == distinct.size() ? stepsOf(distinct) : List.of(nextStep, other.nextStep));
+        NextStep step =
+                sharedStep(kind, total == distinct.size() ? stepsOf(distinct) : List.of(nextStep, other.nextStep));
         return new FindingGroup(kind, cause, total, earliest(Arrays.asList(since, other.since)), distinct, step);
     }
 

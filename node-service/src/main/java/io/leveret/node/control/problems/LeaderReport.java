@@ -25,7 +25,12 @@ import org.jspecify.annotations.Nullable;
  * @param detail why the leader is broken
  */
 record LeaderReport(
-        String vhost, String name, LeaderState state, long behind, long missing, @Nullable String detail) {
+        String vhost,
+        String name,
+        LeaderState state,
+        long behind,
+        long missing,
+        @Nullable String detail) {
     private static final int MAX_BROKEN = 10_000;
 
     /** Reports on this node's leaders that are broken, or whose replicas differ. Broken ones come last. */

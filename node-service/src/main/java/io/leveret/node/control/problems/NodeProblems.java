@@ -66,8 +66,10 @@ final class NodeProblems {
         Absence absence = states.absences().get(name);
         if (absence == null) {
             if (node.isDraining()) {
-                findings.add(Finding.ofNode(ProblemKind.NODE_DRAINED, name, "It accepts no clients, and gets no leaders.")
-                        .nextStep(NextStep.run("Revive it when its maintenance is done.", "-n", name.value(), "revive")));
+                findings.add(
+                        Finding.ofNode(ProblemKind.NODE_DRAINED, name, "It accepts no clients, and gets no leaders.")
+                                .nextStep(NextStep.run(
+                                        "Revive it when its maintenance is done.", "-n", name.value(), "revive")));
             }
             return;
         }
@@ -86,9 +88,10 @@ final class NodeProblems {
                 + (node.isWitness() ? " It is a witness: it holds no queues, but its vote is missing." : "")
                 + (states.hasMajority() && tolerance.isUsedUp() ? " " + tolerance.warning() : "");
         String quoted = NextStep.quote(name.value());
-        String step = "Start " + name + " with its data directory. Use systemctl start leveret on its host, its container,"
-                + " or bin/leveret start in a checkout. If its process runs, check the network, and try leveretctl -n "
-                + quoted + " start_app.";
+        String step =
+                "Start " + name + " with its data directory. Use systemctl start leveret on its host, its container,"
+                        + " or bin/leveret start in a checkout. If its process runs, check the network, and try leveretctl -n "
+                        + quoted + " start_app.";
         if (states.hasMajority()) {
             step += " If it is permanently lost, " + (tolerance.needsNewNode() ? "add a node and " : "")
                     + "run leveretctl forget_cluster_node " + quoted + ".";

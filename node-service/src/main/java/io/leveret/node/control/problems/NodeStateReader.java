@@ -38,7 +38,8 @@ record NodeStateReader(ClusterView cluster, Timeline timeline) {
     NodeStates read(ClusterImage image, Responses responses) {
         NodeName self = cluster.store().localNode();
         // A node takes several seconds to pause, during which it already confirms nothing.
-        boolean isInMajority = cluster.store().hasMajority() && cluster.peerLinks().reachesMajority();
+        boolean isInMajority =
+                cluster.store().hasMajority() && cluster.peerLinks().reachesMajority();
         boolean hasMajority = isInMajority
                 || responses.statuses().entrySet().stream()
                         .anyMatch(entry -> !entry.getKey().equals(self) && isServing(entry.getValue()));
@@ -68,9 +69,11 @@ record NodeStateReader(ClusterView cluster, Timeline timeline) {
 
     private static Map<NodeName, ProblemKind> alarmsOf(Responses responses) {
         Map<NodeName, ProblemKind> alarms = new HashMap<>();
-        responses.findings().forEach((node, findings) -> Stream.of(ProblemKind.MEMORY_ALARM, ProblemKind.DISK_ALARM)
-                .filter(findings::has)
-                .forEach(kind -> alarms.putIfAbsent(node, kind)));
+        responses
+                .findings()
+                .forEach((node, findings) -> Stream.of(ProblemKind.MEMORY_ALARM, ProblemKind.DISK_ALARM)
+                        .filter(findings::has)
+                        .forEach(kind -> alarms.putIfAbsent(node, kind)));
         return alarms;
     }
 
@@ -81,7 +84,10 @@ record NodeStateReader(ClusterView cluster, Timeline timeline) {
 
     /** One node records each event for all, so the time is the same on every node. */
     private Absence outageOf(NodeName node) {
-        return timeline.list(Map.of("topic", TimelineEntry.CLUSTER, "kind", "node", "name", node.value())).rows().stream()
+        return timeline
+                .list(Map.of("topic", TimelineEntry.CLUSTER, "kind", "node", "name", node.value()))
+                .rows()
+                .stream()
                 .map(TimelineListing.Row::entry)
                 .filter(entry -> LIVENESS_EVENTS.contains(entry.action().verb()))
                 .findFirst()

@@ -40,8 +40,8 @@ public record PassiveProblems(MetadataStore store, ReplicationLinks links, Clust
             if (remote.isActiveNow()
                     && image.vhosts().containsKey(vhost)
                     && image.role(vhost) == VhostReplicationState.Role.ACTIVE) {
-                String evidence = "The cluster '" + remote.follower().name()
-                        + "' also has it active, so their messages diverge.";
+                String evidence =
+                        "The cluster '" + remote.follower().name() + "' also has it active, so their messages diverge.";
                 findings.add(finding(ProblemKind.ACTIVE_TWICE, remote.vhost(), evidence));
             }
         }
@@ -63,15 +63,17 @@ public record PassiveProblems(MetadataStore store, ReplicationLinks links, Clust
             String copied = " It has copied " + DiagnosisFormat.count(link.moved(), "message") + ".";
             return finding(ProblemKind.PASSIVE_INCOMPLETE, vhost.vhost(), exposure + copied + backlog);
         } else if (lag > MAX_LAG.toMillis()) {
-            return finding(ProblemKind.PASSIVE_LAG, vhost.vhost(), exposure + backlog).weight(lag);
+            return finding(ProblemKind.PASSIVE_LAG, vhost.vhost(), exposure + backlog)
+                    .weight(lag);
         }
         return null;
     }
 
     private static Finding finding(ProblemKind kind, String vhost, String evidence) {
         return Finding.of(kind, ObjectType.VHOST, vhost, vhost, evidence)
-                .nextStep(kind == ProblemKind.ACTIVE_TWICE
-                        ? NextStep.run(kind.nextStep(), "passive", "status", "-p", vhost)
-                        : NextStep.run(kind.nextStep(), "passive", "status", "-p", vhost, "--queues"));
+                .nextStep(
+                        kind == ProblemKind.ACTIVE_TWICE
+                                ? NextStep.run(kind.nextStep(), "passive", "status", "-p", vhost)
+                                : NextStep.run(kind.nextStep(), "passive", "status", "-p", vhost, "--queues"));
     }
 }

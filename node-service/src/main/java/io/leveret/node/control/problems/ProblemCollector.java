@@ -82,7 +82,8 @@ public final class ProblemCollector {
     private static ProblemQuery scopeOf(ProblemQuery query) {
         return ProblemQuery.ALL
                 .visibleTo(query.vhosts(), query.tags())
-                .withLimit(query.limit() > FindingGroup.MIN_OBJECTS ? ProblemQuery.MAX_LIMIT : FindingGroup.MIN_OBJECTS);
+                .withLimit(
+                        query.limit() > FindingGroup.MIN_OBJECTS ? ProblemQuery.MAX_LIMIT : FindingGroup.MIN_OBJECTS);
     }
 
     private long maxAgeNanos() {

@@ -21,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** Merges the groups of all nodes into one problem per kind and cause, and nests and ranks those. Deterministic. */
 final class ProblemRanker {
     private static final Comparator<Problem> WORST_FIRST = Comparator.comparing(Problem::level)
-            .thenComparing(
-                    problem -> ProblemKind.of(problem.kind()), Comparator.nullsLast(Comparator.naturalOrder()))
+            .thenComparing(problem -> ProblemKind.of(problem.kind()), Comparator.nullsLast(Comparator.naturalOrder()))
             .thenComparing(Problem::kind);
 
     private ProblemRanker() {}
@@ -84,11 +83,13 @@ final class ProblemRanker {
     private static Problem toProblem(FindingGroup group, List<Problem> symptoms, ProblemQuery query) {
         AffectedObject worst = group.objects().get(0);
         ProblemKind kind = ProblemKind.of(group.kind());
-        ProblemSeverity severity = Stream.concat(Stream.of(worst.level()), symptoms.stream().map(Problem::level))
+        ProblemSeverity severity = Stream.concat(
+                        Stream.of(worst.level()), symptoms.stream().map(Problem::level))
                 .min(Comparator.naturalOrder())
                 .orElseThrow();
         String name = worst.hasType(ObjectType.EXCHANGE) && worst.name().isEmpty() ? "amq.default" : worst.name();
-        boolean isShared = group.objects().stream().allMatch(other -> other.evidence().equals(worst.evidence()));
+        boolean isShared =
+                group.objects().stream().allMatch(other -> other.evidence().equals(worst.evidence()));
         return new Problem(
                 group.kind(),
                 severity.word(),

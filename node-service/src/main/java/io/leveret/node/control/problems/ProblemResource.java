@@ -17,8 +17,12 @@ public final class ProblemResource {
     }
 
     public void addTo(Routes routes) {
-        routes.add(ProblemOperations.QUERY, request -> HandlerResponse.ok(collector.get().list(query(request))))
-                .add(PeerOperations.FINDINGS, request -> HandlerResponse.ok(collector.get().localFindings(query(request))));
+        routes.add(
+                        ProblemOperations.QUERY,
+                        request -> HandlerResponse.ok(collector.get().list(query(request))))
+                .add(
+                        PeerOperations.FINDINGS,
+                        request -> HandlerResponse.ok(collector.get().localFindings(query(request))));
     }
 
     private static ProblemQuery query(ControlRequest request) {

@@ -100,7 +100,9 @@ final class QueueProblems {
     private Assessment assess(QueueCondition queue, LeaderState leader, boolean isLagging) {
         SafetyReason reason = reasonOf(queue, leader);
         List<NodeName> absent = absentNodesBehind(queue, reason);
-        Absence absence = absent.isEmpty() || !states.hasMajority() ? null : states.absences().get(absent.get(0));
+        Absence absence = absent.isEmpty() || !states.hasMajority()
+                ? null
+                : states.absences().get(absent.get(0));
         ProblemKind cause = causeOf(queue, reason, absence);
         ProblemKind kind = kindOf(queue, reason, cause != null, isLagging);
         String evidence = "It has " + SafetyAdvice.finding(reason) + ".";
@@ -146,15 +148,18 @@ final class QueueProblems {
     /** Returns the absent nodes that explain the reason, the most relevant first. */
     private List<NodeName> absentNodesBehind(QueueCondition queue, SafetyReason reason) {
         QueuePlacement placement = queue.placement();
-        Predicate<NodeName> isRelevant =
-                switch (reason) {
-                    case LEADER_BROKEN, NO_POLICY -> node -> false;
-                    case LEADER_PAUSED -> placement::isLedBy;
-                    case NO_LEADER, MIRRORS_AWAY, NOT_SYNCHRONISED, SYNCING -> placement.nodes()::contains;
-                    case TOO_FEW_IN_SYNC, NO_SPARE_COPY, NO_MIRROR -> queue::wantsReplicaOn;
-                    default -> node -> true;
-                };
-        return Stream.of(queue.nodesWithMissingMessages(), placement.inSync(), placement.nodes(), states.absences().keySet())
+        Predicate<NodeName> isRelevant = switch (reason) {
+            case LEADER_BROKEN, NO_POLICY -> node -> false;
+            case LEADER_PAUSED -> placement::isLedBy;
+            case NO_LEADER, MIRRORS_AWAY, NOT_SYNCHRONISED, SYNCING -> placement.nodes()::contains;
+            case TOO_FEW_IN_SYNC, NO_SPARE_COPY, NO_MIRROR -> queue::wantsReplicaOn;
+            default -> node -> true;
+        };
+        return Stream.of(
+                        queue.nodesWithMissingMessages(),
+                        placement.inSync(),
+                        placement.nodes(),
+                        states.absences().keySet())
                 .flatMap(Collection::stream)
                 .distinct()
                 .filter(isRelevant.and(states.absences()::containsKey))
@@ -220,7 +225,8 @@ final class QueueProblems {
         if (leader != null && !queue.definition().isExclusive()) {
             boolean hasPolicy = queue.policy().mirroring() != null;
             leaderCounts.merge(
-                    new LeaderSkew.Placement(leader.value(), names(queue.placement().inSync()), hasPolicy, 0),
+                    new LeaderSkew.Placement(
+                            leader.value(), names(queue.placement().inSync()), hasPolicy, 0),
                     1,
                     Integer::sum);
         }
@@ -239,7 +245,8 @@ final class QueueProblems {
                 placements.add(new LeaderSkew.Placement(key.leader(), key.inSync(), key.hasMirroringPolicy(), count)));
         LeaderSkew.describe(placements)
                 .ifPresent(evidence -> findings.add(Finding.ofCluster(ProblemKind.LEADERS_UNBALANCED, evidence)
-                        .nextStep(NextStep.run(ProblemKind.LEADERS_UNBALANCED.nextStep(), "rebalance", "--leaders-only"))));
+                        .nextStep(NextStep.run(
+                                ProblemKind.LEADERS_UNBALANCED.nextStep(), "rebalance", "--leaders-only"))));
     }
 
     private static List<String> names(List<NodeName> nodes) {

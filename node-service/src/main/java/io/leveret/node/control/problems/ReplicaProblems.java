@@ -77,7 +77,8 @@ public record ReplicaProblems(
                 .collect(Collectors.joining(" and "));
         long millis = status.stallTime().toMillis();
         String evidence = "Its leader on " + status.leader() + " has committed nothing for "
-                + DiagnosisFormat.duration(millis) + ", with " + DiagnosisFormat.count(status.uncommittedEvents(), "event")
+                + DiagnosisFormat.duration(millis) + ", with "
+                + DiagnosisFormat.count(status.uncommittedEvents(), "event")
                 + " waiting." + (mirrors.isEmpty() ? "" : " It lacks acks from " + mirrors + ".");
         return Finding.ofQueue(ProblemKind.COMMITS_STALLED, queue, evidence)
                 .since(clock.currentTimeMillis() - millis)

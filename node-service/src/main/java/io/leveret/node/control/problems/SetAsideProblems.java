@@ -32,7 +32,9 @@ public record SetAsideProblems(NodeName node, SetAsideStore store) implements Pr
                 + (omitted > 0 ? " It has messages of " + DiagnosisFormat.count(omitted, "more queue") + "." : "");
         String advice = "List them, then run restore_set_aside ID for what is missing, and discard_set_aside ID for the"
                 + " rest. A restore duplicates the messages of a queue that lost nothing."
-                + (hasLastCopies ? " Those of a passive vhost may be the last copies, as the other cluster lacks them." : "");
+                + (hasLastCopies
+                        ? " Those of a passive vhost may be the last copies, as the other cluster lacks them."
+                        : "");
         return List.of(Finding.ofNode(ProblemKind.MESSAGES_SET_ASIDE, node, evidence)
                 .severity(hasLastCopies ? ProblemSeverity.CRITICAL : ProblemSeverity.WARNING)
                 .since(entries.stream()

@@ -52,7 +52,8 @@ final class RemovalCoalescer {
     /** Removals that are added up, with the latest one's details. */
     private record Sum(long requests, DroppedMessages dropped, Key latest, String detail, long timeMillis) {
         Sum plus(Sum next) {
-            return new Sum(requests + next.requests, dropped.plus(next.dropped), next.latest, next.detail, next.timeMillis);
+            return new Sum(
+                    requests + next.requests, dropped.plus(next.dropped), next.latest, next.detail, next.timeMillis);
         }
 
         Item toItem(Key key) {
@@ -60,7 +61,8 @@ final class RemovalCoalescer {
                 return toItem(latest, dropped.text() + " " + detail);
             }
             // An entry that spans vhosts is visible only to administrators, so it may name any queue.
-            String example = key.equals(latest) ? "" : ", for " + latest.action().name();
+            String example =
+                    key.equals(latest) ? "" : ", for " + latest.action().name();
             return toItem(
                     key,
                     String.format(

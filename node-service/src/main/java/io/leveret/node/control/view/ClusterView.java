@@ -362,7 +362,8 @@ public final class ClusterView {
     }
 
     /** Waits for the responses and returns them in order, with null for each request that failed or timed out. */
-    public static <T> List<@Nullable T> awaitResponses(List<CompletableFuture<@Nullable T>> futures, long timeoutMillis) {
+    public static <T> List<@Nullable T> awaitResponses(
+            List<CompletableFuture<@Nullable T>> futures, long timeoutMillis) {
         List<@Nullable T> responses = new ArrayList<>();
         try {
             CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))

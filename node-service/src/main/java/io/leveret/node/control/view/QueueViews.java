@@ -253,7 +253,9 @@ public final class QueueViews {
                 classifier()
                         .classify(
                                 queue,
-                                state.equals("down") ? LeaderState.BROKEN : SyncProgress.leaderState(placement, progress)),
+                                state.equals("down")
+                                        ? LeaderState.BROKEN
+                                        : SyncProgress.leaderState(placement, progress)),
                 replicas);
     }
 

@@ -82,7 +82,11 @@ public final class RouteExplainer {
      */
     public RouteExplanation explain(Message message, @Nullable String topic, List<String> warnings) {
         if (topic != null) {
-            outline.add(0, "mqtt_topic", "MQTT topic", "'" + topic + "' has the routing key '" + message.routingKey() + "'");
+            outline.add(
+                    0,
+                    "mqtt_topic",
+                    "MQTT topic",
+                    "'" + topic + "' has the routing key '" + message.routingKey() + "'");
         }
         Route route = trace(message);
         Set<String> queues = finalQueues(route);
@@ -92,8 +96,13 @@ public final class RouteExplainer {
         if (isReply) {
             outline.add(0, "reply", "Direct reply-to", "delivered if the requester's channel is still open");
         } else if (route.routed.queues().isEmpty()) {
-            outline.add(0, "unroutable", "Unroutable",
-                    topic == null ? "discarded, or returned if it is published as mandatory" : "no subscription matches");
+            outline.add(
+                    0,
+                    "unroutable",
+                    "Unroutable",
+                    topic == null
+                            ? "discarded, or returned if it is published as mandatory"
+                            : "no subscription matches");
         }
         String reached = queues.isEmpty() ? "no queue" : RouteOutline.count(queues.size(), "queue");
         return new RouteExplanation(

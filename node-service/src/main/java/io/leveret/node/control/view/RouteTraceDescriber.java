@@ -37,7 +37,12 @@ final class RouteTraceDescriber {
     private final TopicMapping mqtt;
     private final NearestBindingFinder finder = new NearestBindingFinder();
 
-    RouteTraceDescriber(DefinitionsImage image, VhostName vhost, PolicyMatcherCache policies, RouteOutline outline, TopicMapping mqtt) {
+    RouteTraceDescriber(
+            DefinitionsImage image,
+            VhostName vhost,
+            PolicyMatcherCache policies,
+            RouteOutline outline,
+            TopicMapping mqtt) {
         this.image = image;
         this.vhost = vhost;
         this.policies = policies;
@@ -132,7 +137,8 @@ final class RouteTraceDescriber {
             case "fanout" -> "any key";
             case "headers" -> Json.MAPPER.writeValueAsString(new TreeMap<>(binding.arguments()));
             case "x-consistent-hash" -> "chosen by hash, weight " + binding.bindingKey();
-            case "topic" -> isSubscription(binding) ? describeSubscription(binding) : "key '" + binding.bindingKey() + "'";
+            case "topic" ->
+                isSubscription(binding) ? describeSubscription(binding) : "key '" + binding.bindingKey() + "'";
             default -> "key '" + binding.bindingKey() + "'";
         };
         outline.add(

@@ -54,7 +54,11 @@ public final class ProblemMetrics {
     private volatile boolean isFailing;
 
     /** The series of one list. */
-    record Sample(List<ProblemSeries.Row> rows, int unknownNodes, Map<MessageOutcome, Long> discarding, long timestampNanos) {}
+    record Sample(
+            List<ProblemSeries.Row> rows,
+            int unknownNodes,
+            Map<MessageOutcome, Long> discarding,
+            long timestampNanos) {}
 
     /**
      * @param problems may block
@@ -99,7 +103,8 @@ public final class ProblemMetrics {
     private void collect() {
         ProblemList list = problems.apply(QUERY);
         long now = clock.nanoTime();
-        latest = new Sample(series.update(list, now), list.unknownNodes().size(), discarding.apply(DISCARD_WINDOW), now);
+        latest =
+                new Sample(series.update(list, now), list.unknownNodes().size(), discarding.apply(DISCARD_WINDOW), now);
         isFailing = false;
     }
 
@@ -117,7 +122,10 @@ public final class ProblemMetrics {
                 .labelled(
                         sample.rows,
                         row -> Labels.of("kind", row.kind(), "severity", row.severity(), "cause", row.cause()))
-                .gauge("leveret_problems", "Objects that have a problem, in the whole cluster", ProblemSeries.Row::count);
+                .gauge(
+                        "leveret_problems",
+                        "Objects that have a problem, in the whole cluster",
+                        ProblemSeries.Row::count);
         out.general()
                 .gauge(
                         "leveret_problems_unknown_nodes",

@@ -61,7 +61,9 @@ final class ProblemSeries {
             if (list.isComplete() || (isPerNode(kind) && isSelfKnown)) {
                 rows.add(new Row(kind.word(), kind.severity().word(), "", 0));
             } else if (isHeld) {
-                lastComplete.stream().filter(row -> row.kind.equals(kind.word())).forEach(rows::add);
+                lastComplete.stream()
+                        .filter(row -> row.kind.equals(kind.word()))
+                        .forEach(rows::add);
             }
         }
         return rows;

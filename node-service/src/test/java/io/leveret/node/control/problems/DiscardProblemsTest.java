@@ -27,14 +27,17 @@ class DiscardProblemsTest {
 
     private List<Finding> find(DiscardTotal... totals) {
         return new DiscardProblems(
-                        () -> new DiscardHistory.Snapshot(List.of(totals), Set.of()), () -> DefinitionsImage.EMPTY, clock)
+                        () -> new DiscardHistory.Snapshot(List.of(totals), Set.of()),
+                        () -> DefinitionsImage.EMPTY,
+                        clock)
                 .find();
     }
 
     private DiscardTotal total(DiscardKey key, long count, long burst, long idleSeconds, boolean isSustained) {
         long last = clock.currentTimeMillis() - idleSeconds * 1_000;
         DiscardCause cause = new DiscardCause(DiscardCause.POLICY, "caps", "max-length", "10");
-        return new DiscardTotal(key, count, count, false, burst, last - HOUR, last, isSustained, true, false, cause, null);
+        return new DiscardTotal(
+                key, count, count, false, burst, last - HOUR, last, isSustained, true, false, cause, null);
     }
 
     private static DiscardKey key(DiscardKey.Type type, String name, MessageOutcome reason) {
@@ -78,7 +81,8 @@ class DiscardProblemsTest {
                 total(key(DiscardKey.Type.QUEUE, "deduplicated", MessageOutcome.DUPLICATE), 1, 1, 0, false));
         DiscardHistory history = () -> new DiscardHistory.Snapshot(totals, Set.of());
 
-        assertThat(new DiscardProblems(history, () -> DefinitionsImage.EMPTY, clock).countDiscarding(Duration.ofMinutes(5)))
+        assertThat(new DiscardProblems(history, () -> DefinitionsImage.EMPTY, clock)
+                        .countDiscarding(Duration.ofMinutes(5)))
                 .isEqualTo(Map.of(MessageOutcome.REJECTED, 2L));
     }
 
@@ -89,7 +93,8 @@ class DiscardProblemsTest {
         assertThat(new DiscardProblems(history, () -> DefinitionsImage.EMPTY, clock).find())
                 .map(Finding::toObject)
                 .singleElement()
-                .matches(object -> "shop".equals(object.vhost()) && object.evidence().contains("omitted"));
+                .matches(object ->
+                        "shop".equals(object.vhost()) && object.evidence().contains("omitted"));
     }
 
     @Test
@@ -121,6 +126,7 @@ class DiscardProblemsTest {
         assertThat(queue.evidence())
                 .startsWith("Discarded 500,000 messages, most recently 5 seconds ago: over the length limit"
                         + " (max-length = 10 in policy 'caps'). Refused 2 messages");
-        assertThat(queue.nextStep().command()).isEqualTo("leveretctl acknowledge_discards -p 'my shop' --kind large_discard -- '-it'\\''s'");
+        assertThat(queue.nextStep().command())
+                .isEqualTo("leveretctl acknowledge_discards -p 'my shop' --kind large_discard -- '-it'\\''s'");
     }
 }

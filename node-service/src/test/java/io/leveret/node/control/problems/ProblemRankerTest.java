@@ -36,7 +36,8 @@ class ProblemRankerTest {
                     ProblemQuery.ALL));
         }
 
-        Problem problem = ProblemRanker.rank(groups, ProblemQuery.ALL.withLimit(2)).get(0);
+        Problem problem =
+                ProblemRanker.rank(groups, ProblemQuery.ALL.withLimit(2)).get(0);
 
         assertThat(groups).allMatch(group -> group.objects().size() == FindingGroup.MIN_OBJECTS);
         assertThat(problem.title()).isEqualTo("50,000 queues have no consumer");
@@ -46,7 +47,8 @@ class ProblemRankerTest {
 
     @Test
     void anObjectThatTwoNodesReportCountsOnce() {
-        List<FindingGroup> groups = new ArrayList<>(FindingGroup.of(List.of(queue(NO_CONSUMER, "q")), ProblemQuery.ALL));
+        List<FindingGroup> groups =
+                new ArrayList<>(FindingGroup.of(List.of(queue(NO_CONSUMER, "q")), ProblemQuery.ALL));
         groups.addAll(FindingGroup.of(List.of(queue(NO_CONSUMER, "q").weight(5)), ProblemQuery.ALL));
 
         Problem problem = ProblemRanker.rank(groups, ProblemQuery.ALL).get(0);
@@ -65,7 +67,9 @@ class ProblemRankerTest {
                 queue(QUEUE_DOWN, "target").causedBy(NODE_DOWN),
                 DEAD_NODE);
 
-        assertThat(problems).extracting(Problem::kind).containsExactly("node_down", "no_consumer", "queue_not_mirrored");
+        assertThat(problems)
+                .extracting(Problem::kind)
+                .containsExactly("node_down", "no_consumer", "queue_not_mirrored");
         assertThat(problems.get(0).severity()).isEqualTo("critical");
         assertThat(problems.get(0).symptoms())
                 .extracting(Problem::kind)
@@ -113,8 +117,7 @@ class ProblemRankerTest {
         Finding second = queue(NO_CONSUMER, "b").nextStep(NextStep.run("Purge it.", "purge_queue", "b"));
 
         assertThat(rank(ProblemQuery.ALL, first).get(0).nextStep().command()).isEqualTo("leveretctl purge_queue a");
-        assertThat(rank(ProblemQuery.ALL, first, second).get(0).nextStep())
-                .isEqualTo(NextStep.of("Purge it."));
+        assertThat(rank(ProblemQuery.ALL, first, second).get(0).nextStep()).isEqualTo(NextStep.of("Purge it."));
     }
 
     @Test

@@ -34,7 +34,8 @@ class QueueProblemsTest {
         declareWithUnsynchronisedMirror();
         kill("e");
 
-        assertThat(describe()).isEqualTo("QUEUE_BLOCKED beneath null: Synchronise or add mirrors, or lower ha-min-in-sync.");
+        assertThat(describe())
+                .isEqualTo("QUEUE_BLOCKED beneath null: Synchronise or add mirrors, or lower ha-min-in-sync.");
 
         scenario.join("q", "b");
         scenario.policy(Map.of("ha-mode", "nodes", "ha-params", List.of("a", "b", "e"), "ha-min-in-sync", 3));
@@ -86,11 +87,13 @@ class QueueProblemsTest {
 
     private String describe() {
         Finding finding = finding();
-        return finding.kind() + " beneath " + finding.cause() + ": " + finding.toObject().nextStep().text();
+        return finding.kind() + " beneath " + finding.cause() + ": "
+                + finding.toObject().nextStep().text();
     }
 
     private Finding finding() {
-        NodeStates states = new NodeStates(scenario.image, scenario.image.nodes().keySet(), true, absences, connectivity, Map.of());
+        NodeStates states =
+                new NodeStates(scenario.image, scenario.image.nodes().keySet(), true, absences, connectivity, Map.of());
         List<Finding> findings = QueueProblems.find(states, List.of(), ProblemQuery.ALL);
         assertThat(findings).hasSize(1);
         return findings.get(0);

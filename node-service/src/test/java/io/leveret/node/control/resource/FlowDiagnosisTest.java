@@ -359,7 +359,7 @@ class FlowDiagnosisTest {
                 201,
                 node.ask("PUT", "/policies/%2F/unused", "{\"pattern\":\"^capped$\",\"definition\":{\"expires\":1}}"));
         await().untilAsserted(
-                () -> assertThat(discards("capped")).isEqualTo(Map.of("rejected", 30L, "queue_expired", 1L)));
+                        () -> assertThat(discards("capped")).isEqualTo(Map.of("rejected", 30L, "queue_expired", 1L)));
     }
 
     private static Map<String, Long> discards(String name) {

@@ -79,7 +79,8 @@ class RouteExplanationTest {
     }
 
     private static ControlFixture.Reply requestTopic(String exchange, String fields) {
-        return node.ask("POST", ExchangeOperations.EXPLAIN_ROUTE.path("/", exchange), ("{" + fields + "}").replace('\'', '"'));
+        return node.ask(
+                "POST", ExchangeOperations.EXPLAIN_ROUTE.path("/", exchange), ("{" + fields + "}").replace('\'', '"'));
     }
 
     private static String explainTopic(String topic) {
@@ -229,8 +230,10 @@ class RouteExplanationTest {
         }
         byte[] header =
                 MessageProperties.builder().headers(Map.of("id", "99999")).toBytes();
-        RouteExplanation explanation = new RouteExplainer(node.broker().vhosts().find(vhost), image, TopicMapping.DISABLED)
-                .explain(new Message(exchange, "customer.99999.ordr.paid", header, new byte[0], false), null, List.of());
+        RouteExplanation explanation = new RouteExplainer(
+                        node.broker().vhosts().find(vhost), image, TopicMapping.DISABLED)
+                .explain(
+                        new Message(exchange, "customer.99999.ordr.paid", header, new byte[0], false), null, List.of());
         assertThat(format(explanation)).containsSubsequence(expected.split("\\|"));
         assertThat(explanation.isTruncated()).isEqualTo(exchange.equals("amq.fanout"));
     }

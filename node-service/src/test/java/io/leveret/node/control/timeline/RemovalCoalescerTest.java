@@ -28,7 +28,8 @@ class RemovalCoalescerTest {
         assertThat(immediate).last().extracting(Item::reason).isEqualTo("50 messages were dropped. By ann.");
         assertThat(drainSums())
                 .extracting(Item::reason)
-                .containsExactly("19,990 messages were dropped. This is the sum of 9,995 removals. The last one: By ann.");
+                .containsExactly(
+                        "19,990 messages were dropped. This is the sum of 9,995 removals. The last one: By ann.");
         assertThat(coalescer.hasSums()).isFalse();
     }
 
@@ -56,7 +57,9 @@ class RemovalCoalescerTest {
         coalescer.drain(now);
         delete("tests", Author.AMQP, "/", "large", DroppedMessages.exactly(RemovalCoalescer.LARGE_COUNT));
         delete("deploy", Author.AMQP, "/", "small", DroppedMessages.exactly(1));
-        assertThat(coalescer.drain(now)).extracting(item -> item.action().name()).containsExactly("large", "small");
+        assertThat(coalescer.drain(now))
+                .extracting(item -> item.action().name())
+                .containsExactly("large", "small");
 
         now += RemovalCoalescer.PERIOD_MILLIS;
         assertThat(total(coalescer.drain(now))).isEqualTo(DroppedMessages.exactly(900));

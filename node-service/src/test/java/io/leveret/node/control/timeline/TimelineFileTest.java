@@ -25,7 +25,9 @@ class TimelineFileTest {
                 "queues":[{"effect":"promoted","vhost":"/","count":7,"names":["q"]}],"of_a_later_release":1}
                 """);
 
-        assertThat(stored()).extracting(TimelineText::summary).containsExactly("Queues lost their leader on node b: 7 queues promoted");
+        assertThat(stored())
+                .extracting(TimelineText::summary)
+                .containsExactly("Queues lost their leader on node b: 7 queues promoted");
     }
 
     @Test

@@ -29,14 +29,17 @@ final class AlertRules {
                         %s See docs/%s.
             """;
 
-    private static final String UNLESS_WITNESS = " unless on (job, instance) leveret_problems{kind=\"witness_alarm\"} > 0";
+    private static final String UNLESS_WITNESS =
+            " unless on (job, instance) leveret_problems{kind=\"witness_alarm\"} > 0";
 
     /**
      * The conditions of release 1.3.0. They take precedence over the list, so that these alerts keep their labels and do
      * not restart when their cause changes. Most also need no running broker.
      */
     private static final Map<ProblemKind, Released> RELEASED = Map.ofEntries(
-            released(ProblemKind.NODE_DOWN, "max by (namespace, job) (leveret_cluster_nodes - leveret_cluster_nodes_up) > 0"),
+            released(
+                    ProblemKind.NODE_DOWN,
+                    "max by (namespace, job) (leveret_cluster_nodes - leveret_cluster_nodes_up) > 0"),
             released(ProblemKind.QUEUE_DOWN, "max by (namespace, job) (leveret_cluster_queues_leaderless) > 0"),
             released(ProblemKind.QUEUE_INCOMPLETE, "max by (namespace, job) (leveret_cluster_queues_incomplete) > 0"),
             released(
@@ -49,8 +52,12 @@ final class AlertRules {
             released(ProblemKind.MESSAGES_SET_ASIDE, "leveret_messages_set_aside > 0"),
             released(
                     ProblemKind.SOCKETS_RUNNING_OUT,
-                    "rabbitmq_process_open_tcp_sockets / rabbitmq_process_max_tcp_sockets > " + SocketProblems.MAX_USAGE),
-            released(ProblemKind.NODE_PAUSED, "leveret_node_paused == 1", "{instance} has no majority and refuses clients"),
+                    "rabbitmq_process_open_tcp_sockets / rabbitmq_process_max_tcp_sockets > "
+                            + SocketProblems.MAX_USAGE),
+            released(
+                    ProblemKind.NODE_PAUSED,
+                    "leveret_node_paused == 1",
+                    "{instance} has no majority and refuses clients"),
             released(
                     ProblemKind.MIRRORS_NOT_SYNCHRONISED,
                     "leveret_queue_mirrors - leveret_queue_mirrors_in_sync > 0",

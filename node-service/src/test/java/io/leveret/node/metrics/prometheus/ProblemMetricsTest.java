@@ -54,8 +54,9 @@ class ProblemMetricsTest {
         ProblemList incomplete = new ProblemList(List.of(), List.of(PEER), 0);
         series.update(complete(NO_CONSUMER), 0);
 
-        assertThat(series.update(incomplete, 1)).contains(NO_CONSUMER_ROW).noneMatch(row -> row.kind()
-                .equals("growing"));
+        assertThat(series.update(incomplete, 1))
+                .contains(NO_CONSUMER_ROW)
+                .noneMatch(row -> row.kind().equals("growing"));
         assertThat(series.update(incomplete, ProblemSeries.HOLD.toNanos())).contains(NO_CONSUMER_ROW);
         assertThat(series.update(incomplete, 1 + ProblemSeries.HOLD.toNanos()))
                 .noneMatch(row -> row.kind().equals("no_consumer"));

@@ -227,7 +227,8 @@ public final class ExchangeResource {
                 .vhost(name.vhost())
                 .asUser(
                         request.author(),
-                        removal -> response.set(HandlerResponse.noContent().withAuditNote(removal.dropped().text())))
+                        removal -> response.set(HandlerResponse.noContent()
+                                .withAuditNote(removal.dropped().text())))
                 .deleteExchange(name.value(), request.flag("if-unused")));
         return Objects.requireNonNull(response.get());
     }

@@ -102,7 +102,9 @@ public final class OutcomeResource {
         PermissionChecker permissions = resources.permissions(request);
         permissions.checkReadExchange(exchange);
         UnroutableReport report = collect(request);
-        List<DiscardView> visible = DiscardSamples.withEarlier(report.samples(), log.get().samples(exchange)).stream()
+        List<DiscardView> visible = DiscardSamples.withEarlier(
+                        report.samples(), log.get().samples(exchange))
+                .stream()
                 .filter(sample -> mayRead(permissions, exchange, sample))
                 .toList();
         return HandlerResponse.ok(new DiscardList(visible, report.outcomes().unknownNodes()));

@@ -303,7 +303,8 @@ public final class QueueResource {
         } else {
             count = Await.result(resources.vhost(name.vhost()).purge(name.value(), NO_OWNER));
         }
-        return HandlerResponse.noContent().withAuditNote(DroppedMessages.exactly(count).text());
+        return HandlerResponse.noContent()
+                .withAuditNote(DroppedMessages.exactly(count).text());
     }
 
     private HandlerResponse runAction(ControlRequest request) {

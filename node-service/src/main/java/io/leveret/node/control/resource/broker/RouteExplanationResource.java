@@ -74,7 +74,8 @@ public final class RouteExplanationResource {
         if (topic != null && !name.value().equals(mapping.exchange())) {
             warnings.add("MQTT clients publish to exchange '" + mapping.exchange() + "', not to this one.");
         }
-        String key = topic == null ? MessageResource.parseRoutingKey(request) : Topics.toRoutingKey(mapping.escape(topic));
+        String key =
+                topic == null ? MessageResource.parseRoutingKey(request) : Topics.toRoutingKey(mapping.escape(topic));
         return HandlerResponse.ok(
                 new RouteExplainer(vhost, image, mapping).explain(parseMessage(request, name, key), topic, warnings));
     }
