@@ -1,6 +1,7 @@
 package io.leveret.node.broker.discard;
 
 import io.leveret.model.view.DiscardCause;
+import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.broker.definitions.Expectations;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +34,12 @@ public record DiscardTotal(
         @Nullable String target) {
     public static final long BURST_MILLIS = 20_000;
 
-    /** Whether the queue is diagnosed, and some of the discards are neither acknowledged nor silenced. */
+    /**
+     * Whether some of the discards are neither acknowledged nor silenced, and the queue is diagnosed. Corruption is
+     * listed for every queue, because it concerns the disks.
+     */
     public boolean isListed(Expectations expectations) {
-        return isDiagnosed && isUnexpected(expectations);
+        return (isDiagnosed || key.reason() == MessageOutcome.CORRUPT) && isUnexpected(expectations);
     }
 
     /** As {@link #isListed}, but regardless of the queue's {@code diagnosis-period}. */

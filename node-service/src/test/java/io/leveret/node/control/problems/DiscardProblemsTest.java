@@ -86,6 +86,16 @@ class DiscardProblemsTest {
                 .isEqualTo(Map.of(MessageOutcome.REJECTED, 2L));
     }
 
+    @ParameterizedTest
+    @CsvSource({"CORRUPT, 1", "TARGET_MISSING, 0"})
+    void listsOnlyCorruptionForAQueueThatIsNotDiagnosed(MessageOutcome reason, int findings) {
+        long now = clock.currentTimeMillis();
+        DiscardKey key = key(DiscardKey.Type.QUEUE, "jobs", reason);
+
+        assertThat(find(new DiscardTotal(key, 1, 1, false, 1, now, now, false, false, false, null, null)))
+                .hasSize(findings);
+    }
+
     @Test
     void saysThatLossesWereOmitted() {
         DiscardHistory history = () -> new DiscardHistory.Snapshot(List.of(), Set.of(new VhostName("shop")));
