@@ -11,7 +11,6 @@ import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.problem.ProblemList;
 import io.leveret.model.problem.ProblemQuery;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -28,33 +27,39 @@ class ProblemApi {
     }
 
     @GetMapping("/problems")
-    ProblemList all(@RequestParam Map<String, String> parameters, SignedInUser user) {
-        return list(parameters, user.isAdministrator() ? null : Set.copyOf(user.vhosts()), user);
+    ProblemList all(
+            @RequestParam(required = false) @Nullable String kind,
+            @RequestParam(required = false) @Nullable String severity,
+            @RequestParam(required = false) @Nullable String limit,
+            SignedInUser user) {
+        return list(parse(kind, severity, limit), user.isAdministrator() ? null : Set.copyOf(user.vhosts()), user);
     }
 
     @GetMapping("/problems/{vhost}")
-    ProblemList inVhost(@PathVariable String vhost, @RequestParam Map<String, String> parameters, SignedInUser user) {
+    ProblemList inVhost(
+            @PathVariable String vhost,
+            @RequestParam(required = false) @Nullable String kind,
+            @RequestParam(required = false) @Nullable String severity,
+            @RequestParam(required = false) @Nullable String limit,
+            SignedInUser user) {
         // An empty list for a misspelt vhost would look healthy.
         queries.get(VhostOperations.GET.at(vhost).withoutStats());
-        return list(parameters, Set.of(vhost), user);
+        return list(parse(kind, severity, limit), Set.of(vhost), user);
     }
 
-    private ProblemList list(Map<String, String> parameters, @Nullable Set<String> vhosts, SignedInUser user) {
-        return queries.find(
-                        ProblemOperations.QUERY.at().withBody(parse(parameters).visibleTo(vhosts, user.tags())))
+    private ProblemList list(ProblemQuery query, @Nullable Set<String> vhosts, SignedInUser user) {
+        return queries.find(ProblemOperations.QUERY.at().withBody(query.visibleTo(vhosts, user.tags())))
                 .orElseThrow(
                         () -> new BrokerUnavailableException("the node that responded runs a release before 1.4.0"));
     }
 
-    private static ProblemQuery parse(Map<String, String> parameters) {
-        String kinds = parameters.get("kind");
-        String limit = parameters.get("limit");
+    private static ProblemQuery parse(@Nullable String kinds, @Nullable String severity, @Nullable String limit) {
         try {
             return new ProblemQuery(
                     null,
                     null,
                     kinds == null ? null : parseKinds(kinds),
-                    parameters.get("severity"),
+                    severity,
                     limit == null ? ProblemQuery.DEFAULT_LIMIT : Integer.parseInt(limit));
         } catch (NumberFormatException e) {
             throw ApiException.badRequest("limit must be a whole number from 0 to " + ProblemQuery.MAX_LIMIT);
