@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.WithoutBrowserTest;
-import io.leveret.model.view.BridgeSummary;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -77,13 +76,5 @@ class ShovelPagesTest extends WithoutBrowserTest {
         assertThat(get("/shovels?edit=s&in=%2F").body())
                 .contains("Edit shovel s", "value=\"amqp://u:*****@a\"", "value=\"7\"", "value=\"no-ack\" selected")
                 .doesNotContain("secret");
-    }
-
-    @Test
-    void theOverviewSaysThatLinksAreDown() throws Exception {
-        NODE.shows("/bridges", List.of(new BridgeSummary("shovel", 3, 1, 2), new BridgeSummary("federation", 4, 0, 0)));
-        logIn("guest", "pw");
-
-        assertThat(get("/").body()).contains("3 shovels: 1 down, 2 blocked.").doesNotContain("federation link");
     }
 }

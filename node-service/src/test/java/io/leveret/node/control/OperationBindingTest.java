@@ -36,6 +36,7 @@ class OperationBindingTest {
                         LocalOperations.RESTORE_SET_ASIDE,
                         // Only nodes send these.
                         PeerOperations.PUSH_TIMELINE,
+                        PeerOperations.PUSH_DISCARDS,
                         PeerOperations.SYNC_MIRRORS,
                         PeerOperations.CANCEL_MOVE,
                         PeerOperations.CLOSE_CONNECTION,
