@@ -9,6 +9,7 @@ import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.deadletter.DeadLetterRouter;
 import io.leveret.node.broker.move.MessageMoveManager;
+import io.leveret.node.broker.queue.Removal;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.broker.vhost.PublishServices;
 import io.leveret.node.broker.vhost.VhostServices;
@@ -116,6 +117,7 @@ final class Node {
                 (exchange, message, fate) -> {},
                 pool);
         VirtualHosts vhosts = new VirtualHosts(new VhostServices(store, queues, loop, dice, publishing));
+        replicas.context().setRemovalListener(Removal.Listener.NONE);
         replicas.context().setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, scheduler)::createSink);
         replicas.context().setDeliveryMemory(new DeliveryMemory(pool));
         moves = new MessageMoveManager(

@@ -14,6 +14,7 @@ import io.leveret.node.broker.auth.Authenticator;
 import io.leveret.node.broker.auth.PasswordHash;
 import io.leveret.node.broker.auth.Permissions;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.queue.Removal;
 import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.vhost.TestPublishing;
 import io.leveret.node.broker.vhost.VhostServices;
@@ -120,6 +121,7 @@ final class ClusterBroker implements AutoCloseable {
                     store, journal, transport, loops.all(), clock, ReplicationSettings.defaults(), NodeRole.BROKER));
             replicas.recover();
             replicas.context().setDeliveryMemory(QueueFixtures.deliveryMemory());
+            replicas.context().setRemovalListener(Removal.Listener.NONE);
             replicas.context().setDeadLetterSinkFactory((queue, source, executor) -> QueueFixtures.NO_DEAD_LETTERS);
             ClusterQueueDirectory queues = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store, replicas, transport, loops.next(), clock, TimeUnit.SECONDS.toNanos(20)));

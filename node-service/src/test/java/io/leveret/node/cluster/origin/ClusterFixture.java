@@ -20,6 +20,7 @@ import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.Removal;
 import io.leveret.node.broker.queue.core.QueueFixtures;
 import io.leveret.node.broker.vhost.PublishServices;
 import io.leveret.node.broker.vhost.VhostServices;
@@ -223,6 +224,7 @@ final class ClusterFixture implements AutoCloseable {
                     NodeRole.BROKER));
             replicas.recover();
             replicas.context().setDeliveryMemory(QueueFixtures.deliveryMemory());
+            replicas.context().setRemovalListener(Removal.Listener.NONE);
             replicas.context().setDeadLetterSinkFactory((queue, source, executor) -> QueueFixtures.NO_DEAD_LETTERS);
             directory = new ClusterQueueDirectory(new ClusterQueueDirectory.Dependencies(
                     store,

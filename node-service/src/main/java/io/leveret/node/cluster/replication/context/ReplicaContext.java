@@ -61,7 +61,7 @@ public final class ReplicaContext {
     private volatile @Nullable DeadLetterSinkFactory deadLetterSinkFactory;
     private volatile @Nullable DeliveryMemory deliveryMemory;
     private volatile @Nullable Origins origins;
-    private volatile Removal.Listener removals = Removal.Listener.NONE;
+    private volatile Removal.@Nullable Listener removals;
 
     /** The services through which leaders reach the nodes of their publishers and consumers. */
     public record Origins(OriginSink sink, UsageSource usage, ClaimSource claims) {}
@@ -103,7 +103,7 @@ public final class ReplicaContext {
     }
 
     public Removal.Listener removals() {
-        return removals;
+        return Objects.requireNonNull(removals, "the removal listener is not set");
     }
 
     public void setRemovalListener(Removal.Listener listener) {
@@ -140,6 +140,7 @@ public final class ReplicaContext {
         deadLetterSinkFactory();
         deliveryMemory();
         origins();
+        removals();
     }
 
     public DeadLetterSinkFactory deadLetterSinkFactory() {
