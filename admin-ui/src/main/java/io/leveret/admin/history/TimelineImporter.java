@@ -45,7 +45,7 @@ class TimelineImporter {
             writer.prune();
             pruneFailure.resolve("The history is pruned again");
         } catch (DataAccessException | TransactionException e) {
-            pruneFailure.report("Database error: cannot prune the history: {}", e.toString());
+            pruneFailure.report("Database error: cannot prune the timeline: {}", e.toString());
         }
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param count the number of objects, including those that are not listed
  * @param since the earliest known start, of any object
  * @param objects the worst objects, worst first; never empty
- * @param nextStep what holds for all objects, including those that are not listed
+ * @param nextStep the step that applies to all objects, including those that are not listed
  */
 record FindingGroup(
         String kind,
