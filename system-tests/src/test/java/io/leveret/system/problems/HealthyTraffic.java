@@ -12,10 +12,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.eclipse.paho.client.mqttv3.IMqttDeliveryToken;
+import org.eclipse.paho.client.mqttv3.MqttCallback;
 import org.eclipse.paho.client.mqttv3.MqttClient;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.client.mqttv3.MqttException;
+import org.eclipse.paho.client.mqttv3.MqttMessage;
 import org.eclipse.paho.client.mqttv3.persist.MemoryPersistence;
 
 /** Applications that work as intended, on three nodes. Each {@link #runRound} sends a little of everything. Not thread-safe. */
@@ -46,11 +52,11 @@ final class HealthyTraffic implements AutoCloseable {
         replyQueue = publisher.queueDeclare().getQueue();
         publisher.basicConsume(replyQueue, true, (tag, reply) -> count("rpc"), tag -> {});
         publisher.basicConsume(DIRECT_REPLY, true, (tag, reply) -> count("direct reply"), tag -> {});
-        sensor = connectMqtt(1, "sensor", true);
+        sensor = connectMqtt(1, "sensor", true, payload -> {});
         clients.add(() -> disconnect(sensor));
-        MqttClient display = connectMqtt(2, "display", true);
+        MqttClient display = connectMqtt(2, "display", true, payload -> count("mqtt"));
         clients.add(() -> disconnect(display));
-        display.subscribe("sensors/#", 1, (topic, message) -> count("mqtt"));
+        display.subscribe("sensors/#", 1);
     }
 
     private Connection open(int node) throws Exception {
@@ -138,13 +144,22 @@ final class HealthyTraffic implements AutoCloseable {
             channel.waitForConfirmsOrDie(60_000);
             channel.queueDelete(deleted);
         }
-        MqttClient phone = connectMqtt(node, "phone", false);
-        phone.subscribe("commands/phone", 1, (topic, message) -> count("mqtt session"));
-        sensor.publish("commands/phone", BODY, 1, false);
+        String last = "round " + round;
+        CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+        MqttClient phone = connectMqtt(node, "phone", false, payload -> {
+            count("mqtt session");
+            if (payload.equals(last)) {
+                caughtUp.complete(null);
+            }
+        });
+        phone.subscribe("commands/phone", 1);
+        sensor.publish("commands/phone", last.getBytes(UTF_8), 1, false);
+        caughtUp.get(60, TimeUnit.SECONDS);
         disconnect(phone);
     }
 
-    private MqttClient connectMqtt(int node, String id, boolean isClean) throws MqttException {
+    private MqttClient connectMqtt(int node, String id, boolean isClean, Consumer<String> listener)
+            throws MqttException {
         MqttClient client = new MqttClient(
                 "tcp://" + cluster.host(node) + ":" + cluster.mqttPort(node), id, new MemoryPersistence());
         MqttConnectOptions options = new MqttConnectOptions();
@@ -152,6 +167,21 @@ final class HealthyTraffic implements AutoCloseable {
         options.setUserName("guest");
         options.setPassword("guest".toCharArray());
         client.setTimeToWait(60_000);
+        // A session's backlog follows the CONNACK, and Paho never acks what arrives before it has a callback.
+        client.setCallback(new MqttCallback() {
+            @Override
+            public void messageArrived(String topic, MqttMessage message) {
+                listener.accept(new String(message.getPayload(), UTF_8));
+            }
+
+            @Override
+            public void connectionLost(Throwable cause) {
+                count("lost connection");
+            }
+
+            @Override
+            public void deliveryComplete(IMqttDeliveryToken token) {}
+        });
         client.connect(options);
         return client;
     }

@@ -40,9 +40,8 @@ class HealthyTrafficIT {
                             });
                     assertThat(traffic.received()).containsOnlyKeys(HealthyTraffic.FLOWS);
                 }
-                // These rules have no delays, so this also finds alerts that would only be pending. Two of them depend
-                // on
-                // the machine: whether it serves a scrape within a second, and what else writes to its disk.
+                // These rules have no delays, so this also finds alerts that would only be pending. Two of them
+                // depend on the machine: whether it serves a scrape within a second, and what else writes to its disk.
                 long seconds = Duration.ofNanos(System.nanoTime() - start).toSeconds();
                 assertThat(probe.query("max_over_time(ALERTS{alertname!~'%s'}[%ds])".formatted(OF_MACHINE, seconds)))
                         .isEmpty();
