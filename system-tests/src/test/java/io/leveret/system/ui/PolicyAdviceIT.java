@@ -92,7 +92,9 @@ class PolicyAdviceIT {
         cluster.policy("ha-all", QUEUE, MirroredQueues.HA_ALL);
         try (Operator operator = new Operator(cluster)) {
             operator.logsIn();
-            operator.reads("main", "No policy matches. Mirror it with a policy.");
+            operator.reads("main", "Queue unmatched has no mirror");
+            operator.opens("/problems?kind=queue_not_mirrored");
+            operator.reads("main", "with a policy that has ha-mode");
             operator.clicks("Add a policy");
             operator.reads("#edit", "Start from a task");
             operator.enters("Name", "rest");
