@@ -116,7 +116,9 @@ public enum Feature {
     /** An older node does not pass new policies on to its queues if their command also adds a binding, but no queue. */
     DEFINITION_BATCHES(Level.V1_4_0, "Change the policies and the bindings of a vhost in one step"),
     /** An older node cannot decode them in a cut or a checkpoint. */
-    REQUEUE_BLOCKS(Level.V1_4_0, "Send the states of retries and pending dead letters to a mirror as bitmaps");
+    REQUEUE_BLOCKS(Level.V1_4_0, "Send the states of retries and pending dead letters to a mirror as bitmaps"),
+    /** An older node cannot decode stored sessions, and would remove the mirrors that no policy asks for. */
+    MQTT_SESSIONS(Level.V1_4_0, "Store the state of persistent MQTT sessions, and mirror them by default");
 
     /** The releases that introduced features, in order. A cluster has the highest level among its stored flags. */
     public enum Level {
