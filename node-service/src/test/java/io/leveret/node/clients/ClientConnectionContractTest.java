@@ -24,6 +24,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.RetainedPage;
+import io.leveret.node.broker.mqtt.SessionState;
 import io.leveret.node.clients.websocket.Framing;
 import io.leveret.node.clients.websocket.WebSocketConfig;
 import io.leveret.node.mqtt.MqttConfig;
@@ -578,6 +579,11 @@ class ClientConnectionContractTest {
 
     /** A session without the cluster, which a {@link MemoryBroker} lacks. Client ids are unique here, and nothing is retained. */
     private static final class UncontestedSession implements ClientSession {
+        @Override
+        public SessionState state() {
+            return SessionState.NONE;
+        }
+
         @Override
         public CompletionStage<Void> opened() {
             return CompletableFuture.completedFuture(null);

@@ -14,6 +14,9 @@ public interface ClientSession {
     /** False after an eviction, even before its callback has run. The connection must then neither route nor change queues. */
     boolean isOwner();
 
+    /** Valid once the session has opened. */
+    SessionState state();
+
     /**
      * Stores the retained message for a routing key, or deletes it if the body is empty. Must be called in the task that routes the message, and the caller must account for its memory until the result. The result is false if the store is full or unavailable; the stage never fails.
      */

@@ -11,6 +11,7 @@ import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.SessionRecord;
 import io.leveret.node.broker.mqtt.SessionRecord.Owner;
+import io.leveret.node.broker.mqtt.SessionState;
 import io.leveret.node.broker.mqtt.SessionStore;
 import io.leveret.node.broker.mqtt.SessionStore.Eviction;
 import io.leveret.node.broker.queue.QueueUnavailableException;
@@ -186,6 +187,11 @@ final class LocalSessions {
         @Override
         public boolean isOwner() {
             return !isEvicted && !closed.isDone() && context.isActive(owner.epoch());
+        }
+
+        @Override
+        public SessionState state() {
+            return SessionState.NONE;
         }
 
         @Override
