@@ -3,7 +3,6 @@ package io.leveret.node.mqtt;
 import static java.util.Objects.requireNonNull;
 
 import io.leveret.node.broker.message.Message;
-import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.clients.ConnectionContext;
@@ -11,10 +10,8 @@ import io.leveret.node.clients.channel.ChannelConsumers;
 import io.leveret.node.clients.channel.ChannelContext;
 import io.leveret.node.clients.channel.ChannelTimeouts;
 import io.leveret.node.runtime.Cancellable;
-import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * <p>The consumers are held while retained messages are due, so that none follows a newer message of its topic, and while the client's receive maximum is reached. Neither suspends the channel, which could keep the client's acknowledgements unread.
  */
 final class DeliveryManager {
-    private static final int MAX_RETAINED_IN_FLIGHT = 1_024;
     /** The prefetch of a QoS 0 queue whose messages the node settles as it writes them. */
     private static final int QOS_0_PREFETCH = 256;
 
@@ -35,21 +31,10 @@ final class DeliveryManager {
     private final PublishWriter writer;
     private final long settleTimeoutMillis;
     private final List<QueueConsumer> active = new ArrayList<>(1);
-    private final Map<String, RetainedCursor> cursors = new LinkedHashMap<>(2);
+    private final RetainedSender retained;
     private @Nullable Cancellable timeoutCheck;
     private @Nullable QueueConsumer opening;
     private boolean isPaused = true;
-    private boolean isReading;
-    private boolean hasNewCursor;
-
-    private static final class RetainedCursor {
-        private final TopicSubscription subscription;
-        private @Nullable String after;
-
-        RetainedCursor(TopicSubscription subscription) {
-            this.subscription = subscription;
-        }
-    }
 
     /** The consumer of one queue, whose name is also its tag. */
     private final class QueueConsumer implements ChannelContext.DeliveryWriter {
@@ -90,7 +75,7 @@ final class DeliveryManager {
         }
 
         void updateHold() {
-            boolean mustHold = isPaused || !cursors.isEmpty() || (qos > 0 && freeSlots() == 0);
+            boolean mustHold = isPaused || retained.isHolding() || (qos > 0 && freeSlots() == 0);
             if (mustHold != isHeld) {
                 isHeld = mustHold;
                 consumers.setHeld(queue, mustHold);
@@ -109,6 +94,11 @@ final class DeliveryManager {
         this.subscriptions = subscriptions;
         this.settleTimeoutMillis = settleTimeoutMillis;
         writer = new PublishWriter(session, consumers, out);
+        retained = new RetainedSender(session, writer, this::advance);
+    }
+
+    RetainedSender retained() {
+        return retained;
     }
 
     /** Consumes the session's queue for a QoS. Idempotent, and may suspend the channel. */
@@ -149,7 +139,7 @@ final class DeliveryManager {
     }
 
     void onUnsubscribed(TopicSubscription subscription) {
-        cursors.remove(subscription.key());
+        retained.onUnsubscribed(subscription);
         if (subscription.isShared()) {
             active.removeIf(consumer -> subscription.key().equals(consumer.sharedKey));
             consumers.cancel(subscription.sharedQueue(), () -> {});
@@ -161,11 +151,6 @@ final class DeliveryManager {
     void setPaused(boolean paused) {
         isPaused = paused;
         advance();
-    }
-
-    void requestRetained(TopicSubscription subscription) {
-        cursors.put(subscription.key(), new RetainedCursor(subscription));
-        hasNewCursor = true;
     }
 
     void onAck(Packet ack) {
@@ -180,10 +165,8 @@ final class DeliveryManager {
     void advance() {
         if (session.isOpen()) {
             updateHolds();
-            if (!cursors.isEmpty()
-                    && !isReading
-                    && session.connection().sendBuffer().isWritable()) {
-                readRetained(cursors.values().iterator().next());
+            if (!isPaused) {
+                retained.advance(freeSlots());
             }
         }
     }
@@ -196,40 +179,6 @@ final class DeliveryManager {
 
     private int freeSlots() {
         return session.options().receiveMaximum() - writer.inFlightCount();
-    }
-
-    private void readRetained(RetainedCursor cursor) {
-        int maxCount = cursor.subscription.qos() == 0
-                ? MAX_RETAINED_IN_FLIGHT
-                : Math.min(freeSlots(), MAX_RETAINED_IN_FLIGHT - writer.inFlightCount());
-        if (maxCount > 0) {
-            boolean awaitsPublishes = hasNewCursor;
-            hasNewCursor = false;
-            isReading = true;
-            SerialExecutor executor = session.connection().executor();
-            session.ownership()
-                    .readRetained(cursor.subscription.filterKey(), cursor.after, maxCount, awaitsPublishes)
-                    .whenComplete((page, error) -> executor.run(() -> {
-                        isReading = false;
-                        if (error == null) {
-                            onPage(cursor, page);
-                            executor.execute(this::advance);
-                        } else if (session.isOpen()) {
-                            session.fail(MqttException.of(error));
-                        }
-                    }));
-        }
-    }
-
-    private void onPage(RetainedCursor cursor, RetainedPage page) {
-        String key = cursor.subscription.key();
-        if (cursors.get(key) == cursor) {
-            page.entries().forEach(entry -> writer.writeRetained(entry, cursor.subscription));
-            cursor.after = page.next();
-            if (cursor.after == null) {
-                cursors.remove(key);
-            }
-        }
     }
 
     /** Runs a timer only while deliveries are unacknowledged, because most devices are idle. */
@@ -253,7 +202,7 @@ final class DeliveryManager {
 
     /** Closes the consumers, which requeues their unacknowledged messages. */
     void close() {
-        cursors.clear();
+        retained.close();
         if (timeoutCheck != null) {
             timeoutCheck.cancel();
         }

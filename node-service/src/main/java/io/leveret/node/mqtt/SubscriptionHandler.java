@@ -126,7 +126,7 @@ final class SubscriptionHandler {
         private final MqttSubscribeMessage packet;
         private final int[] codes;
         private final Map<String, TopicSubscription> granted = new LinkedHashMap<>();
-        private final List<TopicSubscription> needingRetained = new ArrayList<>();
+        private final RetainedSender.Batch retained = deliveries.retained().newBatch();
         private @Nullable MqttException denial;
 
         SubscribeRequest(MqttSubscribeMessage packet) {
@@ -141,12 +141,14 @@ final class SubscriptionHandler {
                     () -> runForEach(IntStream.range(0, codes.length).boxed().toList(), this::evaluate),
                     queues::deleteStale,
                     this::discardImported,
+                    retained::beforeBinding,
                     // Bind before unbinding, so that a changed subscription misses nothing.
                     () -> queues.bind(subscriptions),
                     () -> runForEach(newQosLevels(), SubscriptionHandler.this::checkAndConsume),
                     () -> runForShared(subscriptions, deliveries::consumeShared),
                     () -> queues.unbind(granted.keySet(), subscriptions),
                     () -> runForShared(subscriptions, queues::updateSharedExpiry),
+                    retained::afterBinding,
                     this::acknowledge));
         }
 
@@ -202,7 +204,8 @@ final class SubscriptionHandler {
                             packet.idAndPropertiesVariableHeader().properties(),
                             MqttProperties.SUBSCRIPTION_IDENTIFIER,
                             0));
-            boolean isNew = table.get(subscription.key()) == null;
+            TopicSubscription previous = table.get(subscription.key());
+            boolean isNew = previous == null;
             MqttException.check(
                     !isNew || table.size() < session.config().maxSubscriptions(),
                     Reason.QUOTA_EXCEEDED,
@@ -216,7 +219,7 @@ final class SubscriptionHandler {
                 case DONT_SEND_AT_SUBSCRIBE -> false;
             };
             if (wantsRetained && !subscription.isShared()) {
-                needingRetained.add(subscription);
+                retained.add(subscription, previous);
             }
             return subscription.qos();
         }
@@ -226,7 +229,6 @@ final class SubscriptionHandler {
             if (denial != null) {
                 throw denial; // as in RabbitMQ
             }
-            needingRetained.forEach(deliveries::requestRetained);
             deliveries.setPaused(false);
         }
     }
