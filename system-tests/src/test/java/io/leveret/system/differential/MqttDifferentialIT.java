@@ -79,7 +79,7 @@ class MqttDifferentialIT {
     @ValueSource(strings = {RABBITMQ, MOSQUITTO})
     void manualListsEachDifference(String broker) throws Exception {
         String manual =
-                Files.readString(Cluster.HOME.resolve("docs/operating/mqtt.md")).replaceAll("\\s+", " ");
+                Files.readString(Cluster.HOME.resolve("docs/reference/mqtt.md")).replaceAll("\\s+", " ");
         assertThat(MqttDifferences.read(broker).citations())
                 .isNotEmpty()
                 .filteredOn(words -> !manual.contains(words))
