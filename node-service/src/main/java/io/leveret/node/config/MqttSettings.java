@@ -3,6 +3,7 @@ package io.leveret.node.config;
 import io.leveret.model.Causes;
 import io.leveret.model.ShortString;
 import io.leveret.model.Values;
+import io.leveret.node.broker.definitions.SessionMirroringRules;
 import io.leveret.node.clients.Passcode;
 import io.leveret.node.clients.websocket.Framing;
 import io.leveret.node.mqtt.MqttConfig;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record MqttSettings(
         MqttConfig config,
         @Nullable SocketListeners plain,
-        @Nullable WebListeners web) {
+        @Nullable WebListeners web,
+        boolean mirrorsSessions) {
     private static final String PREFIX = "LEVERET_MQTT";
     private static final String WEB_PREFIX = "LEVERET_WEB_MQTT";
     private static final String ALLOW_ANONYMOUS = "LEVERET_MQTT_ALLOW_ANONYMOUS";
@@ -60,7 +62,8 @@ public record MqttSettings(
                 env.flag(PREFIX) ? SocketListeners.read(env, PREFIX, 1_883) : null,
                 env.flag(WEB_PREFIX)
                         ? WebListeners.read(env, WEB_PREFIX, 15_675, Framing.BINARY, config.maxPacketBytes(), false)
-                        : null);
+                        : null,
+                env.optional(SessionMirroringRules.SETTING) == null || env.flag(SessionMirroringRules.SETTING));
     }
 
     private static MqttConfig readConfig(EnvironmentSettings env) {

@@ -140,6 +140,11 @@ public record NodeConfig(
         return role == NodeRole.WITNESS;
     }
 
+    /** Whether this node wants MQTT sessions to be mirrored by default, or null if it serves no MQTT clients. */
+    public @Nullable Boolean mirrorsMqttSessions() {
+        return mqtt == null || isWitness() ? null : mqtt.mirrorsSessions();
+    }
+
     private static NodeRole role(EnvironmentSettings env) {
         String role = env.string("LEVERET_ROLE", "broker");
         if (!role.equals("broker") && !role.equals("witness")) {

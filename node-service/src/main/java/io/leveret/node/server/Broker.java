@@ -11,6 +11,7 @@ import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.features.FeatureFile;
 import io.leveret.node.cluster.features.FeatureFlagManager;
 import io.leveret.node.cluster.lease.LeaseService;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.MajorityListener;
 import io.leveret.node.cluster.metadata.NodeIdentity;
 import io.leveret.node.cluster.metadata.TransientExchangeRestorer;
@@ -401,8 +402,9 @@ final class Broker implements MemberCommands.OpenBroker {
     }
 
     private FeatureFlagManager startFeatureFlags() {
-        return register(new FeatureFlagManager(
-                store, new FeatureFile(dataDir.path()), components.deps.version(), config.zone(), faultHandler));
+        FeatureFlags.Announcement announcement =
+                new FeatureFlags.Announcement(components.deps.version(), config.zone(), config.mirrorsMqttSessions());
+        return register(new FeatureFlagManager(store, new FeatureFile(dataDir.path()), announcement, faultHandler));
     }
 
     private void connectToCluster() throws IOException, InterruptedException, ExecutionException {

@@ -18,6 +18,10 @@ public final class MqttQueueNames {
         return queue.startsWith(SHARED_PREFIX) && queue.contains("/");
     }
 
+    public static boolean isSessionOrShared(String queue) {
+        return isSubscription(queue) || isShared(queue);
+    }
+
     /** Whether RabbitMQ would keep a delayed will in a queue of this name. Leveret has no such queues. */
     public static boolean isDelayedWill(String queue) {
         return queue.startsWith("mqtt-will-");

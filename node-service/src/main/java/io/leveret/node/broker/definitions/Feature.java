@@ -160,7 +160,7 @@ public enum Feature {
     boolean isReadByRules() {
         return switch (this) {
             case DISK_RECOVERY, INTERNAL_QUEUES, TRANSIENT_EXCHANGES, ZONE_AWARE_EVICTION -> true;
-            case ATOMIC_DELETION, HOLDER_RELEASE -> true;
+            case ATOMIC_DELETION, HOLDER_RELEASE, MQTT_SESSIONS -> true;
             default -> false;
         };
     }

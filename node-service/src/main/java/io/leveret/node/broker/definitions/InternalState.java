@@ -27,12 +27,21 @@ public record InternalState(
     static final InternalState EMPTY = new InternalState(
             TreePSet.empty(), Feature.Level.NONE, TreePMap.empty(), null, TreePMap.empty(), TreePMap.empty());
 
-    /** The release that a node process runs, the feature flags that it supports, and its availability zone, if any. */
+    /**
+     * The release that a node process runs, the feature flags that it supports, and its availability zone, if any.
+     *
+     * @param mirrorsSessions its value of {@link SessionMirroringRules#SETTING}, or null if it does not serve MQTT
+     */
     public record Release(
             String version,
             long boot,
             List<String> features,
-            @Nullable String zone) {}
+            @Nullable String zone,
+            @Nullable Boolean mirrorsSessions) {
+        public Release(String version, long boot, List<String> features, @Nullable String zone) {
+            this(version, boot, features, zone, null);
+        }
+    }
 
     boolean isEnabled(Feature feature) {
         return feature.isEnabled(level, featureFlags);

@@ -50,6 +50,9 @@ final class InternalStateCodec {
     private static final String AUTHOR_TAGS = "author_tags";
     private static final String HISTORY = "history";
 
+    /** Stored among a release's features, because a 1.3.0 node would omit a new field from its snapshots. */
+    private static final String MIRROR_SESSIONS_PREFIX = "mqtt_mirror_sessions=";
+
     private InternalStateCodec() {}
 
     /** Returns the change that a stored parameter represents. */
@@ -95,8 +98,12 @@ final class InternalStateCodec {
         if (release == null) {
             return new StoredGlobal(name, null);
         }
+        List<String> features = new ArrayList<>(release.features());
+        if (release.mirrorsSessions() != null) {
+            features.add(MIRROR_SESSIONS_PREFIX + release.mirrorsSessions());
+        }
         Map<String, Object> value =
-                new HashMap<>(Map.of(VERSION, release.version(), BOOT, release.boot(), FEATURES, release.features()));
+                new HashMap<>(Map.of(VERSION, release.version(), BOOT, release.boot(), FEATURES, features));
         String zone = release.zone();
         if (zone != null) {
             value.put(ZONE, zone);
@@ -254,11 +261,19 @@ final class InternalStateCodec {
     }
 
     private static Release decodeRelease(Map<?, ?> value) {
+        List<String> features = new ArrayList<>(stringsField(value, FEATURES));
+        Boolean mirrorsSessions = null;
+        if (features.remove(MIRROR_SESSIONS_PREFIX + true)) {
+            mirrorsSessions = true;
+        } else if (features.remove(MIRROR_SESSIONS_PREFIX + false)) {
+            mirrorsSessions = false;
+        }
         return new Release(
                 String.valueOf(value.get(VERSION)),
                 value.get(BOOT) instanceof Number boot ? boot.longValue() : -1,
-                stringsField(value, FEATURES),
-                value.get(ZONE) instanceof String zone ? zone : null);
+                List.copyOf(features),
+                value.get(ZONE) instanceof String zone ? zone : null,
+                mirrorsSessions);
     }
 
     private static Migration decodeMigration(Map<?, ?> value) {

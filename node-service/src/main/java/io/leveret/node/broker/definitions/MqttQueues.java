@@ -11,7 +11,10 @@ import java.util.Map;
 
 /** The two compacted queues of a vhost that has had an MQTT client. See docs/internals/mqtt.md. */
 public final class MqttQueues {
-    /** Placed like a quorum queue, but writable with one replica, so that two brokers and a witness survive a failure. */
+    /**
+     * Placed and promoted like a quorum queue, but writable with one replica, so that two brokers and a witness survive
+     * a failure. Also the default for sessions: see {@link SessionMirroringRules}.
+     */
     static final MirroringPolicy MIRRORING = MirroringPolicy.ofQuorumQueue(3, 1);
 
     /** Wills leave their queue as dead letters. Each names its own exchange, so this one does not exist. */

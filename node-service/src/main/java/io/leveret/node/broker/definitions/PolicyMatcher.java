@@ -71,7 +71,7 @@ public final class PolicyMatcher {
                 withAdded(withRemoved(operatorPolicies, operatorChanges.removed()), operatorChanges.added()));
     }
 
-    /** Returns the queues that a changed policy matches or used to match, and whose policy may thus differ. */
+    /** Returns the queues whose effective policy may differ, such as those that a changed policy matches or matched. */
     public static List<QueueDefinition> affectedQueues(
             DefinitionsImage before, DefinitionsImage after, VhostName vhost) {
         List<PolicyDefinition> changed = new ArrayList<>();
@@ -82,20 +82,26 @@ public final class PolicyMatcher {
             changed.addAll(diff.added());
         }
         PolicyMatcher matcher = new PolicyMatcher(changed, List.of());
+        boolean hasNewDefault =
+                SessionMirroringRules.isEnabled(before.internal()) != SessionMirroringRules.isEnabled(after.internal());
         return after.allQueues(vhost).values().stream()
                 .filter(queue -> !matcher.matchingPolicies(queue).isEmpty()
+                        || (hasNewDefault && SessionMirroringRules.covers(queue))
                         || !Objects.equals(before.quorumGroup(queue.name()), after.quorumGroup(queue.name())))
                 .toList();
     }
 
-    /** Like {@link #forQueue(QueueDefinition)}, but with a quorum queue's current size instead of its declared one. */
+    /** Like {@link #forQueue(QueueDefinition)}, but {@linkplain #withClusterMirroring with the actual mirroring}. */
     public EffectivePolicy forQueue(DefinitionsImage image, QueueDefinition queue) {
-        return withQuorumGroup(image, queue, forQueue(queue));
+        return withClusterMirroring(image, queue, forQueue(queue));
     }
 
-    /** Replaces a quorum queue's declared size with its current one. */
-    public static EffectivePolicy withQuorumGroup(
+    /** Adds the default mirrors of an MQTT session, or replaces a quorum queue's declared size with its current one. */
+    public static EffectivePolicy withClusterMirroring(
             DefinitionsImage image, QueueDefinition queue, EffectivePolicy policy) {
+        if (SessionMirroringRules.appliesTo(image, queue, policy)) {
+            return policy.withMirroring(MqttQueues.MIRRORING);
+        }
         QuorumGroup group = image.quorumGroup(queue.name());
         return group == null ? policy : group.applyTo(policy);
     }

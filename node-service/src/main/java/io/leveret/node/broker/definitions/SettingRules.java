@@ -136,6 +136,10 @@ final class SettingRules {
         if (Objects.equals(current, desired)) {
             return desired == null ? Outcome.refused(RefusalKind.NOT_FOUND, "it is not set") : Outcome.UNCHANGED;
         }
+        if (SessionMirroringRules.isEnabled(edit.internal) != SessionMirroringRules.isEnabled(newState)) {
+            // Listeners see this as a policy change, because it has the same effects.
+            edit.policiesChanged.addAll(edit.vhosts.keySet());
+        }
         edit.internal = newState;
         edit.parametersChanged = true;
         return desired == null ? Outcome.DELETED : current == null ? Outcome.CREATED : Outcome.UPDATED;

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,8 +31,7 @@ public final class FeatureFlagManager implements AutoCloseable {
     private final MetadataStore store;
     private final ConditionLog saveFailure = new ConditionLog(LOG);
     private final FeatureFile file;
-    private final String version;
-    private final @Nullable String zone;
+    private final FeatureFlags.Announcement announcement;
     private final CompletableFuture<Boolean> announced = new CompletableFuture<>();
     private final Worker worker;
     private CompletableFuture<?> pendingProposals = CompletableFuture.completedFuture(true);
@@ -41,11 +39,10 @@ public final class FeatureFlagManager implements AutoCloseable {
 
     /** Starts the manager. The store must not have been started yet. */
     public FeatureFlagManager(
-            MetadataStore store, FeatureFile file, String version, @Nullable String zone, FaultHandler faultHandler) {
+            MetadataStore store, FeatureFile file, FeatureFlags.Announcement announcement, FaultHandler faultHandler) {
         this.store = store;
         this.file = file;
-        this.version = version;
-        this.zone = zone;
+        this.announcement = announcement;
         worker = Worker.start("features", this::step, faultHandler);
         MetadataListener listener = (delta, image) -> {
             if (delta.isReload()
@@ -73,7 +70,7 @@ public final class FeatureFlagManager implements AutoCloseable {
     private long step() {
         FeatureFlags flags = new FeatureFlags(store.cluster());
         ClusterNode localNode = flags.image().node(store.localNode());
-        List<DefinitionChange> changes = flags.changesToPropose(store.localNode(), store.boot(), version, zone);
+        List<DefinitionChange> changes = flags.changesToPropose(store.localNode(), store.boot(), announcement);
         if (localNode != null && localNode.boot() == store.boot() && changes.isEmpty()) {
             announced.complete(true);
         }

@@ -49,18 +49,28 @@ public record FeatureFlags(ClusterImage image) {
         return releaseOf(node).map(InternalState.Release::version).orElse(null);
     }
 
+    /**
+     * What a node announces besides its features.
+     *
+     * @param mirrorsSessions null if the node does not serve MQTT
+     */
+    public record Announcement(
+            String version, @Nullable String zone, @Nullable Boolean mirrorsSessions) {}
+
     /** Returns the announcement and flag changes to propose. Empty unless the metadata lists this process's boot. */
-    public List<DefinitionChange> changesToPropose(NodeName self, long boot, String version, @Nullable String zone) {
+    public List<DefinitionChange> changesToPropose(NodeName self, long boot, Announcement own) {
         ClusterNode localNode = image.node(self);
         if (localNode == null || localNode.boot() != boot) {
             return List.of();
         }
-        String storedZone = image.isEnabled(Feature.REPLICA_PLACEMENT) ? zone : null;
+        String storedZone = image.isEnabled(Feature.REPLICA_PLACEMENT) ? own.zone() : null;
         if (releaseOf(self)
                 .filter(release -> Objects.equals(release.zone(), storedZone))
                 .isEmpty()) {
             return List.of(new DefinitionChange.SetRelease(
-                    self.value(), new InternalState.Release(version, boot, Feature.flags(), storedZone)));
+                    self.value(),
+                    new InternalState.Release(
+                            own.version(), boot, Feature.flags(), storedZone, own.mirrorsSessions())));
         }
         List<DefinitionChange> changes = new ArrayList<>();
         for (Feature feature : Feature.values()) {

@@ -46,8 +46,8 @@ public final class SafetyAnalysis {
 
     /** Like {@link #conditionOf(QueuePlacement)}, for a queue that the caller has already matched. */
     public QueueCondition conditionOf(QueuePlacement queue, QueueDefinition definition, EffectivePolicy matched) {
-        return new QueueCondition(
-                loads, definition, PolicyMatcher.withQuorumGroup(image.definitions(), definition, matched), queue);
+        EffectivePolicy policy = PolicyMatcher.withClusterMirroring(image.definitions(), definition, matched);
+        return new QueueCondition(loads, definition, policy, queue);
     }
 
     public EffectivePolicy policy(QueueDefinition queue) {

@@ -17,6 +17,8 @@ class FeatureFlagsTest {
     private static final NodeName B = new NodeName("b");
     private static final Feature FEATURE = Feature.QUEUE_BACKUP;
 
+    private static final FeatureFlags.Announcement EAST = new FeatureFlags.Announcement("new", "east", null);
+
     private FeatureFlags flags = new FeatureFlags(ClusterImage.EMPTY);
 
     private void apply(ClusterCommand command) {
@@ -33,11 +35,11 @@ class FeatureFlagsTest {
         work(node, boot);
         work(node, boot);
         work(node, boot);
-        assertThat(flags.changesToPropose(node, boot, "new", "east")).isEmpty();
+        assertThat(flags.changesToPropose(node, boot, EAST)).isEmpty();
     }
 
     private void work(NodeName node, long boot) {
-        flags.changesToPropose(node, boot, "new", "east").forEach(each -> apply(new ClusterCommand.Define(each)));
+        flags.changesToPropose(node, boot, EAST).forEach(each -> apply(new ClusterCommand.Define(each)));
     }
 
     @Test
@@ -49,7 +51,7 @@ class FeatureFlagsTest {
         assertThat(flags.enabledFlags()).isEmpty();
         assertThat(flags.nodesLacking(FEATURE)).containsExactly(A);
         assertThat(flags.version(A)).isNull();
-        assertThat(flags.changesToPropose(A, 1, "new", "east"))
+        assertThat(flags.changesToPropose(A, 1, EAST))
                 .as("an earlier process has no say")
                 .isEmpty();
 
@@ -74,7 +76,8 @@ class FeatureFlagsTest {
         work(A, 1);
         startOld(A, 2);
         assertThat(flags.image().zones()).containsExactly(Map.entry("east", List.of(A, B)));
-        flags.changesToPropose(A, 2, "new", null).forEach(each -> apply(new ClusterCommand.Define(each)));
+        flags.changesToPropose(A, 2, new FeatureFlags.Announcement("new", null, null))
+                .forEach(each -> apply(new ClusterCommand.Define(each)));
         assertThat(flags.image().zone(A)).isNull();
     }
 
