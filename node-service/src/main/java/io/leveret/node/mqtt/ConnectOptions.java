@@ -14,6 +14,7 @@ import java.util.function.Supplier;
 /**
  * What a connection keeps of its CONNECT, within the node's limits.
  *
+ * @param canStoreState whether the cluster can keep a session's packet ids between its connections
  * @param expirySeconds 0 if the session ends with the connection
  * @param maxTopicAliases the number of aliases that the node may assign
  */
@@ -21,6 +22,7 @@ record ConnectOptions(
         int level,
         String clientId,
         boolean isCleanStart,
+        boolean canStoreState,
         int keepAliveSeconds,
         long expirySeconds,
         int receiveMaximum,
@@ -32,7 +34,8 @@ record ConnectOptions(
     private static final int MAX_CLIENT_ID_BYTES = ShortString.BYTES_MAX - QUEUE_PREFIX.length() - "qos0".length();
 
     /** @throws MqttException if the CONNECT is invalid */
-    static ConnectOptions of(MqttConnectMessage connect, MqttConfig config, Supplier<String> idGenerator) {
+    static ConnectOptions of(
+            MqttConnectMessage connect, MqttConfig config, boolean canStoreState, Supplier<String> idGenerator) {
         MqttConnectVariableHeader header = connect.variableHeader();
         MqttProperties properties = header.properties();
         boolean isV5 = header.version() == MqttVersion.MQTT_5.protocolLevel();
@@ -64,6 +67,7 @@ record ConnectOptions(
                 header.version(),
                 id.isEmpty() ? idGenerator.get() : id,
                 header.isCleanSession(),
+                canStoreState,
                 header.keepAliveTimeSeconds(),
                 Math.min(expiry, config.maxSessionExpirySeconds()),
                 (int) Packet.number(properties, MqttProperties.RECEIVE_MAXIMUM, MAX_PACKET_ID),
@@ -91,9 +95,17 @@ record ConnectOptions(
         return isPersistent() ? 1 : 2;
     }
 
+    /** QoS 2 needs packet ids that last as long as the session. */
+    int maxPublishQos() {
+        return isPersistent() && !canStoreState ? 1 : 2;
+    }
+
     /** Enforces the maximum QoS for MQTT 5. Earlier versions cannot learn it. */
     void checkPublishQos(int qos) {
-        MqttException.check(!isV5() || qos <= maxQos(), Reason.QOS_NOT_SUPPORTED, "QoS 2 needs a session expiry of 0");
+        MqttException.check(
+                !isV5() || qos <= maxPublishQos(),
+                Reason.QOS_NOT_SUPPORTED,
+                "QoS 2 needs a session expiry of 0 until all nodes are upgraded");
     }
 
     /** Returns the session's queue for the subscriptions with this QoS. */

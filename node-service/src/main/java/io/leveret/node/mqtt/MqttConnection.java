@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.leveret.model.ShortString;
 import io.leveret.node.broker.auth.Login;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.clients.ChannelStatistics;
 import io.leveret.node.clients.ClientConnection;
@@ -157,7 +158,10 @@ final class MqttConnection extends ClientConnection
 
     private void logIn(MqttConnectMessage connect) {
         ConnectOptions accepted = ConnectOptions.of(
-                connect, config, () -> server.services().vhosts().generateName("auto"));
+                connect,
+                config,
+                services.definitions().image().isEnabled(Feature.MQTT_SESSIONS),
+                () -> server.services().vhosts().generateName("auto"));
         options = accepted;
         state = State.LOGGING_IN;
         isIdAssigned = connect.payload().clientIdentifier().isEmpty();
@@ -256,8 +260,8 @@ final class MqttConnection extends ClientConnection
         boolean mayResend = accepted.isPersistent() || !accepted.isCleanStart();
         int aliases = mayResend ? config.maxResumableTopicAliases() : config.maxTopicAliases();
         properties.putByte(MqttProperties.TOPIC_ALIAS_MAXIMUM).putShort(aliases);
-        if (accepted.maxQos() < 2) {
-            properties.putByte(MqttProperties.MAXIMUM_QOS).putByte(accepted.maxQos());
+        if (accepted.maxPublishQos() < 2) {
+            properties.putByte(MqttProperties.MAXIMUM_QOS).putByte(accepted.maxPublishQos());
         }
         if (isIdAssigned) {
             properties.putByte(MqttProperties.ASSIGNED_CLIENT_IDENTIFIER).putString(accepted.clientId());

@@ -1,5 +1,6 @@
 package io.leveret.node.mqtt;
 
+import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.RoutedMessage;
@@ -21,8 +22,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes a client's publishes to its channel, and acknowledges them when they are confirmed. Used on the connection's event loop. */
-final class PublishHandler implements PublishResults.Sink {
+/**
+ * Passes a client's publishes to its channel, and acknowledges them when they are confirmed. In a persistent session,
+ * PUBREC and PUBCOMP also wait for the {@link ReceiptTracker}. Used on the connection's event loop.
+ */
+final class PublishHandler implements PublishResults.Sink, ChannelPublisher.ProgressListener {
     private static final Logger LOG = LoggerFactory.getLogger(PublishHandler.class);
     private static final int NO_MATCHING_SUBSCRIBERS = 0x10;
     private static final int PACKET_ID_NOT_FOUND = 0x92;
@@ -38,8 +42,11 @@ final class PublishHandler implements PublishResults.Sink {
     private final PacketOutput out;
     private final PublishResults results = new PublishResults();
     private final Map<Long, String> keysByAlias = new HashMap<>();
-    /** The packet ids of the QoS 2 publishes that await their PUBREL. */
+    /** The packet ids of the QoS 2 publishes that this connection has routed, and that await their PUBREL. */
     private final BitSet unreleased = new BitSet(0);
+
+    /** Null until the first QoS 2 packet. */
+    private @Nullable ReceiptTracker receipts;
 
     private @Nullable CompletableFuture<Void> drained;
     private boolean hasLoggedRefusal;
@@ -67,10 +74,12 @@ final class PublishHandler implements PublishResults.Sink {
         int packetId = qos == 0 ? 0 : header.packetId();
         session.options().checkPublishQos(qos);
         String key = resolveRoutingKey(header);
-        boolean isDuplicate = qos == 2 && unreleased.get(packetId);
+        PublishProgress progress = qos == 2 ? receipts().begin(packetId, key, packet.payload()) : null;
+        boolean isDuplicate = (qos == 2 && unreleased.get(packetId)) || (progress != null && progress.isDuplicate());
+        boolean isFull = results.isFull() || (qos == 2 && receipts().isFull());
         blocker.onPublishStarted();
         CompletionStage<Void> obstacle =
-                results.isFull() || (isDuplicate && !results.isEmpty()) ? whenDrained() : blocker.whenUnblocked();
+                isFull || (isDuplicate && !results.isEmpty()) ? whenDrained() : blocker.whenUnblocked();
         if (obstacle != null) {
             session.await(obstacle, ignored -> session.runFirst(List.of(() -> publish(packet))));
         } else if (isDuplicate) {
@@ -85,21 +94,51 @@ final class PublishHandler implements PublishResults.Sink {
             Message message = new Message(session.config().exchange(), key, properties, packet.payload(), qos > 0);
             publisher.admit(
                     new ChannelPublisher.IncomingPublish(message, false, true),
-                    routed -> dispatch(withoutLocal(routed), flags, packetId));
+                    routed -> dispatch(withoutLocal(routed), flags, packetId, progress));
         }
     }
 
-    private void dispatch(RoutedMessage routed, MqttFixedHeader flags, int packetId) {
-        if (!session.ownership().isOwner()) {
-            return; // evicted while the publish waited for the routing lease
+    private ReceiptTracker receipts() {
+        if (receipts == null) {
+            receipts = new ReceiptTracker(session, this::checkDrained);
+            publisher.setProgressListener(this);
+        }
+        return receipts;
+    }
+
+    private void dispatch(
+            RoutedMessage routed, MqttFixedHeader flags, int packetId, @Nullable PublishProgress progress) {
+        if (!session.isOpen() || !session.ownership().isOwner()) {
+            return; // closed or evicted while the publish waited for the routing lease
         }
         boolean isQos2 = flags.qosLevel() == MqttQoS.EXACTLY_ONCE;
         if (isQos2) {
             unreleased.set(packetId);
         }
-        results.add(packetId | (isQos2 ? QOS_2 : 0) | (routed.destinationCount() == 0 ? UNROUTED : 0));
-        CompletionStage<Boolean> stored = flags.isRetain() ? session.ownership().retain(routed.message()) : null;
-        publisher.dispatch(new ChannelPublisher.IncomingPublish(routed.message(), false, true, stored), routed);
+        results.add(
+                packetId | (isQos2 ? QOS_2 : 0) | (routed.destinationCount() == 0 ? UNROUTED : 0), progress != null);
+        if (progress != null) {
+            receipts().add(packetId, progress);
+        }
+        CompletionStage<Boolean> stored = flags.isRetain() ? retain(routed.message(), progress) : null;
+        publisher.dispatch(
+                new ChannelPublisher.IncomingPublish(routed.message(), false, true, stored),
+                progress == null ? routed : progress.addDestinations(routed));
+    }
+
+    /** Returns null if an earlier attempt has retained the message. */
+    private @Nullable CompletionStage<Boolean> retain(Message message, @Nullable PublishProgress progress) {
+        if (progress == null) {
+            return session.ownership().retain(message);
+        } else if (!progress.addDestination(PublishProgress.RETAINED)) {
+            return null;
+        }
+        return session.ownership().retain(message).thenApply(isStored -> {
+            if (isStored) {
+                progress.onConfirmedBy(PublishProgress.RETAINED);
+            }
+            return isStored;
+        });
     }
 
     private String resolveRoutingKey(MqttPublishVariableHeader header) {
@@ -138,16 +177,65 @@ final class PublishHandler implements PublishResults.Sink {
         return new RoutedMessage(routed.message(), queues, routed.replies());
     }
 
-    /** Handles a PUBREL. */
+    /** Handles a PUBREL. After its PUBCOMP the client reuses the id, so a stale receipt could drop a new message. */
     void release(int packetId) {
-        out.sendAck(MqttMessageType.PUBCOMP, packetId, unreleased.get(packetId) ? 0 : PACKET_ID_NOT_FOUND);
+        ReceiptTracker tracker = receipts();
+        if (tracker.isFull() || tracker.isPending(packetId)) {
+            session.await(whenDrained(), ignored -> session.runFirst(List.of(() -> release(packetId))));
+            return;
+        }
+        int code = unreleased.get(packetId) || tracker.isStored(packetId) ? 0 : PACKET_ID_NOT_FOUND;
         unreleased.clear(packetId);
+        tracker.release(packetId, isReleased -> {
+            if (isReleased) {
+                out.sendAck(MqttMessageType.PUBCOMP, packetId, code);
+            } else {
+                session.fail(new MqttException(Reason.UNAVAILABLE, "the release of a packet id was not stored"));
+            }
+        });
+    }
+
+    @Override
+    public void onConfirmedBy(long number, QueueName queue) {
+        int pending = results.valueOf(number);
+        if ((pending & QOS_2) != 0) {
+            receipts().onConfirmedBy(pending & ConnectOptions.MAX_PACKET_ID, queue.value());
+        }
+    }
+
+    @Override
+    public void onQueueStalled() {
+        receipts().checkpoint();
     }
 
     void onConfirm(long tag, boolean isMultiple, boolean isConfirmed) {
         results.onConfirm(tag, isMultiple, isConfirmed, this);
+        checkDrained();
+    }
+
+    @Override
+    public void onHeldResult(long tag, int pending, boolean isConfirmed) {
+        int packetId = pending & ConnectOptions.MAX_PACKET_ID;
+        Runnable onStored = () -> results.release(tag, this);
+        if (isConfirmed) {
+            receipts().onConfirmed(packetId, onStored);
+        } else {
+            receipts().onRefused(packetId, isRefusalResent(), onStored);
+        }
+    }
+
+    /** Whether the client cannot be notified of a refusal, and so will resend the publish on its next connection. */
+    private boolean isRefusalResent() {
+        return !session.options().isV5() || out.isClosed();
+    }
+
+    private boolean isDrained() {
+        return results.isEmpty() && (receipts == null || !receipts.isWriting());
+    }
+
+    private void checkDrained() {
         CompletableFuture<Void> waiter = drained;
-        if (waiter != null && results.isEmpty()) {
+        if (waiter != null && isDrained()) {
             drained = null;
             // The waiter may publish, which must not happen while the channel flushes its confirms.
             session.connection().executor().execute(() -> waiter.complete(null));
@@ -157,19 +245,20 @@ final class PublishHandler implements PublishResults.Sink {
     @Override
     public void onResult(int pending, boolean isConfirmed) {
         int packetId = pending & ConnectOptions.MAX_PACKET_ID;
+        if (!isConfirmed && (pending & QOS_2) != 0) {
+            unreleased.clear(packetId);
+            receipts().onRefusalDue(packetId, isRefusalResent());
+        }
         if (!isConfirmed && packetId != 0 && !session.options().isV5()) {
             // There is no negative acknowledgement before MQTT 5, and clients resend only after a reconnect.
             session.fail(new MqttException(Reason.REFUSED, describeRefusal()));
             return;
-        } else if (!isConfirmed) {
-            unreleased.clear(packetId);
-            if (!hasLoggedRefusal) {
-                hasLoggedRefusal = true;
-                LOG.warn(
-                        "MQTT connection {}: {}; further ones are not logged",
-                        session.connection().name(),
-                        describeRefusal());
-            }
+        } else if (!isConfirmed && !hasLoggedRefusal) {
+            hasLoggedRefusal = true;
+            LOG.warn(
+                    "MQTT connection {}: {}; further ones are not logged",
+                    session.connection().name(),
+                    describeRefusal());
         }
         if (packetId != 0) {
             int successCode = (pending & UNROUTED) == 0 ? 0 : NO_MATCHING_SUBSCRIBERS;
@@ -185,9 +274,9 @@ final class PublishHandler implements PublishResults.Sink {
                 + publisher.firstRefusal().description();
     }
 
-    /** Completes on the event loop when all publishes have their results. */
+    /** Completes on the event loop when all publishes have their results, and their receipts are stored. */
     CompletionStage<Void> whenDrained() {
-        if (results.isEmpty()) {
+        if (isDrained()) {
             return CompletableFuture.completedFuture(null);
         } else if (drained == null) {
             drained = new CompletableFuture<>();

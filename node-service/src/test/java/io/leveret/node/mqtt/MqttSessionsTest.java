@@ -4,7 +4,6 @@ import static io.leveret.testing.MqttClient.RETAIN;
 import static io.leveret.testing.MqttClient.RETAIN_AS_PUBLISHED;
 import static io.leveret.testing.MqttClient.V3_1_1;
 import static io.leveret.testing.MqttClient.V5;
-import static io.leveret.testing.MqttProperty.MAXIMUM_QOS;
 import static io.leveret.testing.MqttProperty.RECEIVE_MAXIMUM;
 import static io.leveret.testing.MqttProperty.SESSION_EXPIRY;
 import static io.leveret.testing.MqttProperty.SUBSCRIPTION_ID;
@@ -140,18 +139,6 @@ class MqttSessionsTest extends MqttFixture {
         second.sendAck(Type.PUBACK, staleId, 0);
         second.disconnect();
         assertThat(receive(persistent("c", 600), 2)).containsExactly("1", "2");
-    }
-
-    @Test
-    void limitsPersistentSessionsToQos1() throws Exception {
-        MqttClient modern = socket(V5);
-        assertThat(modern.tryConnect("c", false, SESSION_EXPIRY.of(60)).property(MAXIMUM_QOS))
-                .isEqualTo("1");
-        modern.subscribe("t", 2);
-        socket(V3_1_1).connect("legacy", false).publish("t", "", 2);
-        assertThat(modern.receive().qos()).isEqualTo(1);
-        modern.sendPublish(1, "t", new byte[0], 2);
-        assertDisconnected(modern, 0x9b);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.leveret.node.broker.queue;
 
+import io.leveret.model.QueueName;
 import io.leveret.model.view.MessageOutcome;
 import io.leveret.node.runtime.SerialExecutor;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,9 @@ public interface Publisher {
 
     /** Called every second while this publisher has pending publishes to a queue without a responsive leader. */
     default void onQueueStalled() {}
+
+    /** Names the queue of a confirm, just before its {@link #onPublishResult}. */
+    default void onConfirmedBy(long number, QueueName queue) {}
 
     /**
      * Called exactly once per {@link QueueHandle#publish}, with its sequence number. A publish is confirmed if the

@@ -1,5 +1,6 @@
 package io.leveret.node.clients.channel;
 
+import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.PublishOutcome;
@@ -79,6 +80,8 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
 
     private @Nullable CompletableFuture<Void> copiesReserved;
 
+    private @Nullable ProgressListener progressListener;
+
     private long firstRefusedNumber = Long.MAX_VALUE;
     private PublishOutcome firstRefusal = PublishOutcome.UNKNOWN;
 
@@ -100,6 +103,14 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
         public IncomingPublish(Message message, boolean isMandatory, boolean isPlain) {
             this(message, isMandatory, isPlain, null);
         }
+    }
+
+    /** Follows the publishes before all of their queues have responded. */
+    public interface ProgressListener {
+        void onConfirmedBy(long number, QueueName queue);
+
+        /** See {@link Publisher#onQueueStalled}. */
+        void onQueueStalled();
     }
 
     /** Buffers the publishes of a transactional channel until the commit passes them to {@link #enqueue}. */
@@ -149,6 +160,10 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     /** Lets infrequent publishes share their replication with those of other channels. */
     public void enableTelemetryBatching() {
         lingerPolicy.enableTelemetryBatching();
+    }
+
+    public void setProgressListener(ProgressListener listener) {
+        progressListener = listener;
     }
 
     /** Enters transaction mode, in which the given transaction buffers the client's publishes. */
@@ -414,7 +429,17 @@ public final class ChannelPublisher implements Publisher, PublishPath.SequenceAs
     }
 
     @Override
+    public void onConfirmedBy(long number, QueueName queue) {
+        if (progressListener != null) {
+            progressListener.onConfirmedBy(number, queue);
+        }
+    }
+
+    @Override
     public void onQueueStalled() {
+        if (progressListener != null) {
+            progressListener.onQueueStalled();
+        }
         if (confirms.moveToStalled()) {
             context.readingGate().onWindowReleased();
         }

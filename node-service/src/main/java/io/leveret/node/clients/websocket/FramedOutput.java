@@ -23,6 +23,10 @@ public class FramedOutput {
         return sentFrames;
     }
 
+    public final boolean isClosed() {
+        return isClosed;
+    }
+
     /** Sends one frame, unless the output is closed. A large body is copied only as the socket accepts it. */
     protected final void sendFrame(byte[] header, byte[] body, byte[] trailer) {
         if (isClosed) {

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.model.Backoff;
+import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -48,6 +49,8 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
 
     /** Manages all {@link PublisherOrigin}s of one queue. Called on the publisher's executor. */
     interface Owner {
+        QueueName queue();
+
         /** Called when publishes are pending, and the leader has not responded for a whole timer interval. */
         void onStalled();
 
@@ -273,6 +276,9 @@ final class PublisherOrigin extends OriginCache.Entry implements OriginOutput {
 
     @Override
     public void onResult(long number, PublishOutcome outcome) {
+        if (outcome.isConfirmed()) {
+            publisher.onConfirmedBy(number, owner.queue());
+        }
         publisher.onPublishResult(number, outcome);
     }
 

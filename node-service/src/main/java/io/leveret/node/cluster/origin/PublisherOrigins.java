@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.model.QueueName;
 import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
@@ -89,6 +90,11 @@ final class PublisherOrigins implements PublisherOrigin.Owner {
 
     boolean isStalled() {
         return isLeaderUnresponsive || route.leader().node() == null;
+    }
+
+    @Override
+    public QueueName queue() {
+        return route.name();
     }
 
     @Override
