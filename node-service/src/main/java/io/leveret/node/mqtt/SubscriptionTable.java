@@ -1,14 +1,15 @@
 package io.leveret.node.mqtt;
 
+import io.leveret.node.broker.exchange.TopicMatcher;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The subscriptions of one connection, by key. Not thread-safe. Limited by {@link MqttConfig#maxSubscriptions}. */
 final class SubscriptionTable {
-    private final Map<String, TopicSubscription> byKey = new LinkedHashMap<>(2);
+    private final NavigableMap<String, TopicSubscription> byKey = new TreeMap<>();
     private boolean needsMatching;
     private boolean hasNoLocal;
 
@@ -37,17 +38,23 @@ final class SubscriptionTable {
 
     /** Returns the subscriptions that route the key to the session's queue for QoS 0 or 1. Skips the search, and returns none, if they could not affect the delivery. */
     List<TopicSubscription> match(String routingKey, int queueQos) {
-        if (!needsMatching && !routingKey.startsWith("$")) {
-            return List.of();
-        }
+        return needsMatching || routingKey.startsWith("$") ? matchAll(routingKey, queueQos) : List.of();
+    }
+
+    /** Like {@link #match}, but always searches. Its cost is logarithmic in the number of subscriptions. */
+    List<TopicSubscription> matchAll(String routingKey, int queueQos) {
         List<TopicSubscription> matches = new ArrayList<>(1);
-        for (TopicSubscription subscription : byKey.values()) {
-            if (!subscription.isShared()
-                    && Math.min(1, subscription.qos()) == queueQos
-                    && subscription.matches(routingKey)) {
+        new TopicMatcher(this::hasKeyStartingWith).match(routingKey, key -> {
+            TopicSubscription subscription = byKey.get(key);
+            if (subscription != null && !subscription.isShared() && Math.min(1, subscription.qos()) == queueQos) {
                 matches.add(subscription);
             }
-        }
+        });
         return matches;
+    }
+
+    private boolean hasKeyStartingWith(String prefix) {
+        String next = byKey.ceilingKey(prefix);
+        return next != null && next.startsWith(prefix);
     }
 }

@@ -121,12 +121,12 @@ public final class NearestBindingFinder {
         if (!hasWildcard(pattern)) {
             return EditDistance.between(pattern, key);
         }
-        List<String> words = TopicTable.splitWords(key);
+        List<String> words = TopicMatcher.splitWords(key);
         int[] row = new int[words.size() + 1];
         for (int i = 1; i < row.length; i++) {
             row[i] = row[i - 1] + words.get(i - 1).length() + 1;
         }
-        for (String expected : TopicTable.splitWords(pattern)) {
+        for (String expected : TopicMatcher.splitWords(pattern)) {
             boolean isAnyWords = expected.equals("#");
             int omission = isAnyWords ? 0 : expected.length() + 1;
             int diagonal = row[0];
@@ -152,7 +152,7 @@ public final class NearestBindingFinder {
             return "only a topic exchange has wildcards";
         } else if (keys.stream().anyMatch(key -> distance(normalize(bindingKey), normalize(key)) == 0)) {
             return "differs only in letter case or surrounding spaces";
-        } else if (TopicTable.splitWords(bindingKey).stream()
+        } else if (TopicMatcher.splitWords(bindingKey).stream()
                 .anyMatch(word -> word.length() > 1 && hasWildcard(word))) {
             return "a wildcard must be a whole word";
         }

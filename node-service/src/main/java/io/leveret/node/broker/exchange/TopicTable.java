@@ -1,79 +1,19 @@
 package io.leveret.node.broker.exchange;
 
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-
-/**
- * The bindings of a topic exchange. Keys are dot-separated words. In a binding key, {@code *} matches exactly one word,
- * and {@code #} matches zero or more.
- *
- * <p>The sorted binding keys serve as a trie. A <i>path</i> is a key prefix in which each word is followed by a dot. A
- * search advances all matching paths together, word by word, so it takes O(words * paths) steps.
- */
+/** The bindings of a topic exchange, which a {@link TopicMatcher} searches. */
 final class TopicTable implements BindingTable {
-    private static final String ONE_WORD = "*";
-    private static final String ANY_WORDS = "#";
-    private static final String ROOT = "";
-
     private final KeyIndex index;
+    private final TopicMatcher matcher;
 
     TopicTable(KeyIndex index) {
         this.index = index;
+        matcher = new TopicMatcher(index::hasKeyStartingWith);
     }
 
     @Override
     public void match(RoutingInput input, Matches matches) {
-        input.routingKeys().forEach(key -> match(key, matches));
-    }
-
-    private void match(String routingKey, Matches matches) {
-        Set<String> paths = new LinkedHashSet<>();
-        addPath(ROOT, paths);
-        for (String word : splitWords(routingKey)) {
-            Set<String> next = new LinkedHashSet<>();
-            for (String path : paths) {
-                if (path.equals("#.") || path.endsWith(".#.")) {
-                    addPath(path, next);
-                }
-                addPath(extend(path, word), next);
-                addPath(extend(path, ONE_WORD), next);
-            }
-            paths = next;
+        for (String routingKey : input.routingKeys()) {
+            matcher.match(routingKey, key -> index.addExactMatches(key, matches));
         }
-        for (String path : paths) {
-            index.addExactMatches(path.equals(ROOT) ? path : path.substring(0, path.length() - 1), matches);
-        }
-    }
-
-    /** Adds a binding key prefix, and the longer prefixes that append "#" words, since "#" may match zero words. */
-    private void addPath(@Nullable String path, Set<String> paths) {
-        String next = path;
-        while (next != null && paths.add(next)) {
-            next = extend(next, ANY_WORDS);
-        }
-    }
-
-    /** Returns the path extended by one word, or null if no binding key has that prefix. */
-    private @Nullable String extend(String path, String word) {
-        String prefix = path.concat(word);
-        return index.hasKeyStartingWith(prefix) ? prefix.concat(".") : null;
-    }
-
-    /** Splits a key at its dots. Words may be empty, and an empty key has no words. */
-    static List<String> splitWords(String key) {
-        if (key.isEmpty()) {
-            return List.of();
-        }
-        List<String> words = new ArrayList<>();
-        int start = 0;
-        for (int dot = key.indexOf('.'); dot >= 0; dot = key.indexOf('.', start)) {
-            words.add(key.substring(start, dot));
-            start = dot + 1;
-        }
-        words.add(key.substring(start));
-        return words;
     }
 }

@@ -127,7 +127,7 @@ class MessageRouterTest {
             assertThat(queues("t", key))
                     .as("seed %d, key '%s', patterns %s", seed, key, distinct)
                     .isEqualTo(distinct.stream()
-                            .filter(p -> plainlyMatches(TopicTable.splitWords(p), TopicTable.splitWords(key)))
+                            .filter(p -> plainlyMatches(TopicMatcher.splitWords(p), TopicMatcher.splitWords(key)))
                             .collect(Collectors.toSet()));
         }
     }
