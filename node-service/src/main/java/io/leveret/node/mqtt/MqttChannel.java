@@ -23,8 +23,6 @@ import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
-import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
-import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -206,11 +204,7 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
             case PUBLISH -> publishes.publish(packet);
             case PUBREL -> publishes.release(packet.id());
             case PUBACK, PUBREC, PUBCOMP -> deliveries.onAck(packet);
-            case SUBSCRIBE ->
-                runFirst(List.of(
-                        () -> await(services.pacer().requestTurn(context.executor()), ignored -> {}),
-                        () -> subscriptions.subscribe((MqttSubscribeMessage) packet.head())));
-            case UNSUBSCRIBE -> subscriptions.unsubscribe((MqttUnsubscribeMessage) packet.head());
+            case SUBSCRIBE, UNSUBSCRIBE -> subscriptions.handle(packet, services.pacer());
             case PINGREQ -> out.sendPingResponse();
             case DISCONNECT ->
                 disconnect(Packet.number(
@@ -320,6 +314,15 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
     @Override
     public void runFirst(List<Runnable> steps) {
         commands.runFirst(steps);
+    }
+
+    @Override
+    public @Nullable Packet pollPacket(Predicate<Packet> property) {
+        if (commands.peek() instanceof Packet packet && property.test(packet)) {
+            commands.skip(1);
+            return packet;
+        }
+        return null;
     }
 
     @Override

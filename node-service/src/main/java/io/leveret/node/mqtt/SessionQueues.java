@@ -10,26 +10,27 @@ import io.leveret.node.broker.definitions.BindingOrder;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.definitions.QueueOwner;
-import io.leveret.node.broker.vhost.DeclarationBatch;
 import io.leveret.node.broker.vhost.QueueDeclaration;
 import io.leveret.node.clients.ConnectionContext;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Maintains the queues and bindings that make up a session. An existing queue is used whatever its arguments are. A method that changes anything may suspend the channel, and so must end its step. Used on the connection's event loop. */
 final class SessionQueues {
     /** How long a shared queue outlives members without a persistent session, so that they can reconnect. */
     private static final long MIN_SHARED_EXPIRY_MILLIS = 60_000;
 
+    private static final int MAX_CONCURRENT_UPDATES = 128;
     private static final long NEVER = Long.MAX_VALUE;
 
     private final SessionContext session;
@@ -102,15 +103,19 @@ final class SessionQueues {
     private List<BindingDefinition> bindingsFor(TopicSubscription subscription) {
         List<BindingDefinition> bindings = new ArrayList<>(2);
         if (usesOwnQueue(subscription)) {
-            bindings.add(binding(
-                    session.options().queue(subscription.qos()),
-                    subscription.key(),
-                    subscription.bindingArguments(session.options().isV5())));
+            bindings.add(ownBinding(subscription));
         }
         if (subscription.isShared()) {
             bindings.add(sharedBinding(subscription));
         }
         return bindings;
+    }
+
+    private BindingDefinition ownBinding(TopicSubscription subscription) {
+        return binding(
+                session.options().queue(subscription.qos()),
+                subscription.key(),
+                subscription.bindingArguments(session.options().isV5()));
     }
 
     private BindingDefinition sharedBinding(TopicSubscription subscription) {
@@ -146,64 +151,78 @@ final class SessionQueues {
                 .map(qos -> context.vhost().deleteQueue(name(qos).value(), false, false, context.owner())));
     }
 
-    /** Creates the missing queues and bindings of the subscriptions, with one command if possible. */
-    void bind(Collection<TopicSubscription> subscriptions) {
-        declare(subscriptions.stream()
-                .flatMap(subscription -> bindingsFor(subscription).stream())
-                .toList());
-    }
-
-    /** Recreates the queue of a shared subscription if it has been deleted. */
-    void restoreShared(TopicSubscription subscription) {
-        declare(List.of(sharedBinding(subscription)));
-    }
-
-    private void declare(List<BindingDefinition> bindings) {
-        session.withDefinitions(image -> {
-            List<BindingDefinition> missing = bindings.stream()
-                    .filter(binding -> !image.hasBinding(binding))
-                    .toList();
-            List<QueueDeclaration> declarations = missing.stream()
-                    .map(binding -> binding.destination().name())
-                    .distinct()
-                    .filter(queue -> image.queue(context.queueName(queue)) == null)
-                    .map(queue -> declaration(queue, image))
-                    .toList();
-            DeclarationBatch batch = context.vhost().newBatch(context.owner());
-            if (batch != null
-                    && declarations.stream().allMatch(batch::addQueue)
-                    && missing.stream().allMatch(batch::addBinding)) {
-                CompletionStage<Boolean> committed = batch.commit();
-                track(Stream.of(committed));
-                session.await(committed, isCommitted -> {
-                    if (!isCommitted) {
-                        declareIndividually(declarations, bindings);
-                    }
-                });
-            } else {
-                declareIndividually(declarations, bindings);
+    /**
+     * Returns the update that takes the session's bindings to their state after the changes. A subscription that a later
+     * change replaces still gets its queues.
+     */
+    TopologyUpdate plan(List<SubscriptionBatch.Change> changes, DefinitionsImage image) {
+        Plan plan = new Plan(image);
+        for (SubscriptionBatch.Change change : changes) {
+            TopicSubscription subscription = change.subscription();
+            BindingDefinition own = change.isRemoval() || !usesOwnQueue(subscription) ? null : ownBinding(subscription);
+            if (own != null && change.isFinal()) {
+                plan.bind(own);
+            } else if (own != null) {
+                plan.declare(own.destination().name());
             }
+            if (subscription.isShared() && !change.isRemoval()) {
+                plan.bind(sharedBinding(subscription));
+            }
+            if (change.isFinal()) {
+                plan.unbindOthers(subscription.key(), own);
+            }
+        }
+        return plan.update;
+    }
+
+    /** Recreates the queues of shared subscriptions if they have been deleted. */
+    void restoreShared(List<TopicSubscription> shared) {
+        session.withDefinitions(image -> {
+            Plan plan = new Plan(image);
+            shared.forEach(subscription -> plan.bind(sharedBinding(subscription)));
+            plan.update.commit(() -> {}, null);
         });
     }
 
-    private void declareIndividually(List<QueueDeclaration> declarations, List<BindingDefinition> bindings) {
-        List<Runnable> steps = new ArrayList<>();
-        for (QueueDeclaration declaration : declarations) {
-            steps.add(() -> session.withDefinitions(image -> {
-                if (image.queue(context.queueName(declaration.name())) == null) {
-                    awaitAll(Stream.of(context.vhost().declareQueue(declaration, context.owner())));
-                }
-            }));
+    /** Adds to an update only what the definitions and the update itself lack. */
+    private final class Plan {
+        private final DefinitionsImage image;
+        private final TopologyUpdate update = new TopologyUpdate(session, stage -> track(Stream.of(stage)));
+        private final Set<String> knownQueues = new HashSet<>();
+
+        Plan(DefinitionsImage image) {
+            this.image = image;
         }
-        steps.add(() -> awaitAll(bindings.stream()
-                .map(binding -> context.vhost()
-                        .bindQueue(
-                                binding.destination().name(),
-                                binding.source().value(),
-                                binding.bindingKey(),
-                                binding.arguments(),
-                                context.owner()))));
-        session.runFirst(steps);
+
+        void declare(String queue) {
+            if (knownQueues.add(queue) && image.queue(context.queueName(queue)) == null) {
+                update.declare(declaration(queue, image));
+            }
+        }
+
+        void bind(BindingDefinition binding) {
+            if (!image.hasBinding(binding)) {
+                declare(binding.destination().name());
+                update.bind(binding);
+            }
+        }
+
+        /** Removes the session's bindings with a key, except for one. */
+        void unbindOthers(String key, @Nullable BindingDefinition kept) {
+            for (int qos = 0; qos <= 1; qos++) {
+                for (BindingDefinition binding : withKey(image.bindingsTo(name(qos)), key)) {
+                    if (kept == null || BindingOrder.INSTANCE.compare(binding, kept) != 0) {
+                        update.unbind(binding);
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns the bindings that have the MQTT exchange and a key, without visiting the others. */
+    private Set<BindingDefinition> withKey(NavigableSet<BindingDefinition> bindings, String key) {
+        return bindings.subSet(
+                BindingOrder.lowerBound(exchange(), key), BindingOrder.lowerBound(exchange(), key + '\0'));
     }
 
     private QueueDeclaration declaration(String queue, DefinitionsImage image) {
@@ -216,7 +235,7 @@ final class SessionQueues {
             arguments.put(PolicyKey.MAX_LENGTH.argument(), session.config().maxQos0Backlog());
             arguments.put(PolicyKey.OVERFLOW.argument(), "drop-head");
         }
-        long expiry = isShared ? MIN_SHARED_EXPIRY_MILLIS : toMillis(options.expirySeconds());
+        long expiry = Math.max(isShared ? MIN_SHARED_EXPIRY_MILLIS : 0, toMillis(options.expirySeconds()));
         if (isDurable && expiry != NEVER) {
             arguments.put(PolicyKey.EXPIRES.argument(), expiry);
         }
@@ -228,21 +247,6 @@ final class SessionQueues {
         return new QueueDeclaration(queue, false, isDurable, !isDurable, false, arguments);
     }
 
-    /** Removes the session's bindings with these keys, except for those of the given subscriptions. */
-    void unbind(Set<String> keys, Collection<TopicSubscription> kept) {
-        Set<BindingDefinition> current = new TreeSet<>(BindingOrder.INSTANCE);
-        kept.forEach(subscription -> current.addAll(bindingsFor(subscription)));
-        session.withDefinitions(image -> awaitAll(Stream.concat(bindings(image, 0), bindings(image, 1))
-                .filter(binding -> keys.contains(binding.bindingKey()) && !current.contains(binding))
-                .map(binding -> context.vhost()
-                        .unbindQueue(
-                                binding.destination().name(),
-                                binding.source().value(),
-                                binding.bindingKey(),
-                                binding.arguments(),
-                                context.owner()))));
-    }
-
     /** Changes the expiry of the stored queues, which keep their messages. */
     void setExpiry(long seconds) {
         long millis = toMillis(seconds);
@@ -251,28 +255,39 @@ final class SessionQueues {
                 .map(queue -> context.vhost().setQueueExpiry(queue.value(), millis))));
     }
 
-    /** Gives a shared queue the longest expiry among its members' sessions. */
-    void updateSharedExpiry(TopicSubscription subscription) {
+    /** Gives the queue of each shared subscription the longest expiry among its members' sessions. */
+    void updateSharedExpiry(List<TopicSubscription> shared) {
+        if (shared.isEmpty()) {
+            return;
+        }
         session.withDefinitions(image -> {
-            long millis = MIN_SHARED_EXPIRY_MILLIS;
-            String key = subscription.key();
-            for (BindingDefinition member : image.bindingsFrom(exchange())
-                    .subSet(
-                            BindingOrder.lowerBound(exchange(), key),
-                            BindingOrder.lowerBound(exchange(), key + '\0'))) {
-                millis = Math.max(
-                        millis,
-                        expiryMillis(
-                                image, context.queueName(member.destination().name())));
+            List<CompletionStage<?>> updates = new ArrayList<>();
+            int next = 0;
+            while (next < shared.size() && updates.size() < MAX_CONCURRENT_UPDATES) {
+                TopicSubscription subscription = shared.get(next++);
+                QueueName queue = context.queueName(subscription.sharedQueue());
+                long millis = sharedExpiryMillis(subscription, image);
+                if (image.queue(queue) != null && expiryMillis(image, queue) != millis) {
+                    updates.add(context.vhost().setQueueExpiry(queue.value(), millis));
+                }
             }
-            QueueName queue = context.queueName(subscription.sharedQueue());
-            if (image.queue(queue) != null && expiryMillis(image, queue) != millis) {
+            if (!updates.isEmpty()) {
                 // Check again afterwards, because another member may have joined in the meantime.
-                session.await(
-                        context.vhost().setQueueExpiry(queue.value(), millis),
-                        ignored -> updateSharedExpiry(subscription));
+                List<TopicSubscription> checked = shared.subList(0, next);
+                List<TopicSubscription> rest = shared.subList(next, shared.size());
+                session.runFirst(List.of(() -> updateSharedExpiry(checked), () -> updateSharedExpiry(rest)));
+                awaitAll(updates.stream());
             }
         });
+    }
+
+    private long sharedExpiryMillis(TopicSubscription subscription, DefinitionsImage image) {
+        long millis = MIN_SHARED_EXPIRY_MILLIS;
+        for (BindingDefinition member : withKey(image.bindingsFrom(exchange()), subscription.key())) {
+            QueueName queue = context.queueName(member.destination().name());
+            millis = Math.max(millis, expiryMillis(image, queue));
+        }
+        return millis;
     }
 
     private static long expiryMillis(DefinitionsImage image, QueueName name) {

@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the SUBSCRIBE packets that an event loop starts between two polls of its sockets. A loop handles all ready
+ * Limits the subscription batches that an event loop starts between two polls of its sockets. A loop handles all ready
  * sockets in one pass, so thousands of returning devices would otherwise starve its links until they time out.
  *
  * <p>Thread-safe. Holds at most one waiter per connection, and has no timer while it is idle.

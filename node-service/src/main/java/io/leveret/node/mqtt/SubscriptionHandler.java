@@ -1,22 +1,15 @@
 package io.leveret.node.mqtt;
 
-import io.leveret.node.broker.auth.AccessRefusedException;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.clients.ClientLogin;
-import io.netty.handler.codec.mqtt.MqttMessageType;
-import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
-import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
-import io.netty.handler.codec.mqtt.MqttTopicSubscription;
-import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
+import io.leveret.node.mqtt.SubscriptionBatch.Change;
+import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +17,6 @@ import org.slf4j.LoggerFactory;
 /** Resumes a session's subscriptions, and handles SUBSCRIBE and UNSUBSCRIBE. Each method adds steps to the channel. Used on the connection's event loop. */
 final class SubscriptionHandler {
     private static final Logger LOG = LoggerFactory.getLogger(SubscriptionHandler.class);
-    private static final int NO_SUBSCRIPTION_EXISTED = 0x11;
 
     private final SessionContext session;
     private final SessionQueues queues;
@@ -78,15 +70,11 @@ final class SubscriptionHandler {
 
     /** Adds stored subscriptions to the table, and returns the steps that join the shared ones. */
     private List<Runnable> restore(List<TopicSubscription> stored) {
-        List<Runnable> steps = new ArrayList<>();
-        for (TopicSubscription subscription : stored) {
-            table.put(subscription);
-            if (subscription.isShared()) {
-                steps.add(() -> queues.restoreShared(subscription));
-                steps.add(() -> deliveries.consumeShared(subscription));
-            }
-        }
-        return steps;
+        stored.forEach(table::put);
+        List<TopicSubscription> shared = shared(stored);
+        return shared.isEmpty()
+                ? List.of()
+                : List.of(() -> queues.restoreShared(shared), () -> runForEach(shared, deliveries::consumeShared));
     }
 
     private void consume(int qos) {
@@ -112,152 +100,115 @@ final class SubscriptionHandler {
         session.withDefinitions(image -> {
             List<TopicSubscription> stored = queues.storedSubscriptions(image);
             Runnable change = seconds == 0 ? () -> queues.deleteStored(image) : () -> queues.setExpiry(seconds);
-            session.runFirst(List.of(change, () -> runForShared(stored, queues::updateSharedExpiry)));
+            session.runFirst(List.of(change, () -> queues.updateSharedExpiry(shared(stored))));
         });
     }
 
-    void subscribe(MqttSubscribeMessage packet) {
-        MqttException.check(
-                !packet.payload().topicSubscriptions().isEmpty(), Reason.PROTOCOL_ERROR, "a SUBSCRIBE needs a filter");
-        new SubscribeRequest(packet).start();
+    /** Handles a SUBSCRIBE or UNSUBSCRIBE, together with those that directly follow it. */
+    void handle(Packet first, SubscribePacer pacer) {
+        new PacketRun(first, pacer).awaitTurn(SubscriptionBatch.MAX_FILTERS);
     }
 
-    private final class SubscribeRequest {
-        private final MqttSubscribeMessage packet;
-        private final int[] codes;
-        private final Map<String, TopicSubscription> granted = new LinkedHashMap<>();
-        private final RetainedSender.Batch retained = deliveries.retained().newBatch();
-        private @Nullable MqttException denial;
+    /** Consecutive packets, which are handled in batches. The channel is charged for their memory until it is idle. */
+    private final class PacketRun {
+        private final SubscribePacer pacer;
+        private final List<Packet> packets = new ArrayList<>();
 
-        SubscribeRequest(MqttSubscribeMessage packet) {
-            this.packet = packet;
-            codes = new int[packet.payload().topicSubscriptions().size()];
+        PacketRun(Packet first, SubscribePacer pacer) {
+            this.pacer = pacer;
+            packets.add(first);
         }
 
-        void start() {
-            deliveries.setPaused(true);
-            Collection<TopicSubscription> subscriptions = granted.values();
-            session.runFirst(List.of(
-                    () -> runForEach(IntStream.range(0, codes.length).boxed().toList(), this::evaluate),
-                    queues::deleteStale,
-                    this::discardImported,
-                    retained::beforeBinding,
-                    // Bind before unbinding, so that a changed subscription misses nothing.
-                    () -> queues.bind(subscriptions),
-                    () -> runForEach(newQosLevels(), SubscriptionHandler.this::checkAndConsume),
-                    () -> runForShared(subscriptions, deliveries::consumeShared),
-                    () -> queues.unbind(granted.keySet(), subscriptions),
-                    () -> runForShared(subscriptions, queues::updateSharedExpiry),
-                    retained::afterBinding,
-                    this::acknowledge));
+        void awaitTurn(int maxPackets) {
+            SerialExecutor executor = session.connection().executor();
+            // The detour through the executor lets the connection decode the rest of its read first.
+            session.await(
+                    pacer.requestTurn(executor).thenRunAsync(() -> {}, executor),
+                    ignored -> runNext(() -> session.withDefinitions(image -> startBatch(maxPackets, image))));
         }
 
-        /** Returns the QoS of each queue that this request is the first to use. */
-        private List<Integer> newQosLevels() {
-            return granted.values().stream()
-                    .filter(queues::usesOwnQueue)
-                    .map(subscription -> Math.min(1, subscription.qos()))
-                    .filter(qos -> !isConsumed[qos])
-                    .distinct()
-                    .toList();
-        }
-
-        /** Repeats a clean start's deletion, because a migration may have copied the old session again. */
-        private void discardImported() {
-            if (session.options().isCleanStart()) {
-                session.withDefinitions(image -> queues.deleteStored(image, newQosLevels()));
-            }
-        }
-
-        private void evaluate(int index) {
-            MqttTopicSubscription requested =
-                    packet.payload().topicSubscriptions().get(index);
-            try {
-                codes[index] = grant(requested);
-            } catch (MqttException | AccessRefusedException e) {
-                MqttException error = MqttException.of(e);
-                switch (error.reason()) {
-                    case NOT_AUTHORIZED -> denial = error;
-                    case INVALID_FILTER, QUOTA_EXCEEDED -> logRefusal(requested.topicFilter(), error);
-                    default -> throw error;
+        private void startBatch(int maxPackets, DefinitionsImage image) {
+            while (packets.size() < maxPackets) {
+                Packet next = session.pollPacket(SubscriptionBatch::isBatchable);
+                if (next == null) {
+                    break;
                 }
-                codes[index] = error.reason().code;
+                packets.add(next);
             }
+            // The first use of an imported queue adds its subscriptions, which the next packet must see.
+            fill(
+                    new SubscriptionBatch(session, table, queues, SubscriptionHandler.this::logRefusal),
+                    packets.subList(0, Math.min(maxPackets, packets.size())),
+                    granted -> isFirstUse(granted) && queues.isStored(image, Math.min(1, granted.qos())));
         }
 
-        private int grant(MqttTopicSubscription requested) {
-            MqttSubscriptionOption option = requested.option();
-            TopicSubscription filter = TopicSubscription.parse(requested.topicFilter(), session.config());
-            MqttException.check(
-                    !filter.isShared() || !option.isNoLocal(),
-                    Reason.PROTOCOL_ERROR,
-                    "a shared subscription must not be no-local");
-            TopicSubscription subscription = new TopicSubscription(
-                    filter.filterKey(),
-                    filter.group(),
-                    Math.min(
-                            option.qos().value(),
-                            filter.isShared() ? 1 : session.options().maxQos()),
-                    option.isNoLocal(),
-                    option.isRetainAsPublished(),
-                    (int) Packet.number(
-                            packet.idAndPropertiesVariableHeader().properties(),
-                            MqttProperties.SUBSCRIPTION_IDENTIFIER,
-                            0));
-            TopicSubscription previous = table.get(subscription.key());
-            boolean isNew = previous == null;
-            MqttException.check(
-                    !isNew || table.size() < session.config().maxSubscriptions(),
-                    Reason.QUOTA_EXCEEDED,
-                    "the session has reached LEVERET_MQTT_MAX_SUBSCRIPTIONS");
-            queues.checkSubscribe(subscription);
-            table.put(subscription);
-            granted.put(subscription.key(), subscription);
-            boolean wantsRetained = switch (option.retainHandling()) {
-                case SEND_AT_SUBSCRIBE -> true;
-                case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> isNew;
-                case DONT_SEND_AT_SUBSCRIBE -> false;
-            };
-            if (wantsRetained && !subscription.isShared()) {
-                retained.add(subscription, previous);
+        private void fill(SubscriptionBatch batch, List<Packet> candidates, Predicate<TopicSubscription> endsBatch) {
+            CompletionStage<Void> check = batch.fill(candidates, endsBatch);
+            if (check != null) {
+                session.await(check, ignored -> runNext(() -> fill(batch, candidates, endsBatch)));
+                return;
             }
-            return subscription.qos();
+            // Halving a refused batch isolates the packet at fault, whose error then follows the earlier acks.
+            Runnable onRefused = batch.size() == 1 ? null : () -> awaitTurn(batch.size() / 2);
+            apply(batch.changes(), () -> acknowledge(batch), onRefused);
         }
 
-        private void acknowledge() {
-            out.sendFilterAck(MqttMessageType.SUBACK, packet.variableHeader().messageId(), codes);
-            if (denial != null) {
-                throw denial; // as in RabbitMQ
-            }
+        private void acknowledge(SubscriptionBatch batch) {
+            batch.acknowledge(out);
             deliveries.setPaused(false);
+            packets.subList(0, batch.size()).clear();
+            if (!packets.isEmpty()) {
+                awaitTurn(SubscriptionBatch.MAX_FILTERS);
+            }
         }
     }
 
-    /** Needs no permission, so that a client can drop a subscription that it may no longer read. */
-    void unsubscribe(MqttUnsubscribeMessage packet) {
-        List<String> filters = packet.payload().topics();
-        MqttException.check(!filters.isEmpty(), Reason.PROTOCOL_ERROR, "an UNSUBSCRIBE needs a filter");
-        int[] codes = new int[filters.size()];
-        Map<String, TopicSubscription> removed = new HashMap<>();
-        for (int i = 0; i < codes.length; i++) {
-            try {
-                TopicSubscription filter = TopicSubscription.parse(filters.get(i), session.config());
-                boolean existed = table.get(filter.key()) != null && removed.put(filter.key(), filter) == null;
-                codes[i] = existed ? 0 : NO_SUBSCRIPTION_EXISTED;
-            } catch (MqttException e) {
-                logRefusal(filters.get(i), e);
-                codes[i] = e.reason().code;
-            }
+    /** Applies the changes of a batch. If it grants a subscription, live messages stay paused afterwards. */
+    private void apply(List<Change> changes, Runnable onApplied, @Nullable Runnable onRefused) {
+        List<TopicSubscription> granted = select(changes, change -> !change.isRemoval());
+        List<Integer> newQosLevels = granted.stream()
+                .filter(this::isFirstUse)
+                .map(subscription -> Math.min(1, subscription.qos()))
+                .distinct()
+                .toList();
+        if (!granted.isEmpty()) {
+            deliveries.setPaused(true);
         }
+        RetainedSender.Batch retained = deliveries.retained().newBatch();
+        select(changes, Change::isRetainedDue).forEach(due -> retained.add(due, table.get(due.key())));
+        List<TopicSubscription> added = select(changes, change -> change.isFinal() && !change.isRemoval());
+        List<TopicSubscription> removed = select(changes, change -> change.isFinal() && change.isRemoval());
+        Runnable onCommitted = () -> session.runFirst(List.of(
+                () -> runForEach(removed, this::remove),
+                () -> added.forEach(table::put),
+                () -> runForEach(newQosLevels, this::checkAndConsume),
+                () -> runForEach(shared(added), deliveries::consumeShared),
+                () -> queues.updateSharedExpiry(shared(select(changes, Change::isFinal))),
+                retained::afterBinding,
+                onApplied));
         session.runFirst(List.of(
-                () -> queues.unbind(removed.keySet(), List.of()),
-                () -> runForEach(removed.values(), subscription -> {
-                    deliveries.onUnsubscribed(subscription);
-                    table.remove(subscription.key());
-                }),
-                () -> runForShared(removed.values(), queues::updateSharedExpiry),
-                () -> out.sendFilterAck(
-                        MqttMessageType.UNSUBACK, packet.variableHeader().messageId(), codes)));
+                queues::deleteStale,
+                () -> discardImported(newQosLevels),
+                retained::beforeBinding,
+                () -> session.withDefinitions(
+                        image -> queues.plan(changes, image).commit(onCommitted, onRefused))));
+    }
+
+    /** Whether the subscription needs one of the session's queues that the connection does not consume yet. */
+    private boolean isFirstUse(TopicSubscription subscription) {
+        return queues.usesOwnQueue(subscription) && !isConsumed[Math.min(1, subscription.qos())];
+    }
+
+    /** Repeats a clean start's deletion, because a migration may have copied the old session again. */
+    private void discardImported(List<Integer> qosLevels) {
+        if (session.options().isCleanStart()) {
+            session.withDefinitions(image -> queues.deleteStored(image, qosLevels));
+        }
+    }
+
+    private void remove(TopicSubscription subscription) {
+        deliveries.onUnsubscribed(subscription);
+        table.remove(subscription.key());
     }
 
     private void logRefusal(String filter, MqttException error) {
@@ -271,8 +222,16 @@ final class SubscriptionHandler {
         }
     }
 
-    private void runForShared(Collection<TopicSubscription> subscriptions, Consumer<TopicSubscription> step) {
-        runForEach(subscriptions.stream().filter(TopicSubscription::isShared).toList(), step);
+    private static List<TopicSubscription> select(List<Change> changes, Predicate<Change> condition) {
+        return changes.stream().filter(condition).map(Change::subscription).toList();
+    }
+
+    private static List<TopicSubscription> shared(List<TopicSubscription> subscriptions) {
+        return subscriptions.stream().filter(TopicSubscription::isShared).toList();
+    }
+
+    private void runNext(Runnable step) {
+        session.runFirst(List.of(step));
     }
 
     private <T> void runForEach(Collection<T> items, Consumer<T> step) {

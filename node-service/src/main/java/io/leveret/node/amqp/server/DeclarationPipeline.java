@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Commits a channel's consecutive no-wait declarations and bindings as one {@link DeclarationBatch}, while its later commands wait. A batch ends before the first method that would fail. If the cluster refuses it nevertheless, its methods run individually, so errors and effects are the same as without batching. Owned by the connection's event loop.
  */
 final class DeclarationPipeline {
+    private static final int MAX_DECLARATIONS = 128;
+
     private final AmqpChannelContext channel;
     private final ConnectionContext context;
     private final ChannelCommands commands;
@@ -74,7 +76,7 @@ final class DeclarationPipeline {
 
     private @Nullable DeclarationBatch collect(Method first) {
         lastQueue = "";
-        DeclarationBatch batch = context.vhost().newBatch(context.owner());
+        DeclarationBatch batch = context.vhost().newBatch(context.owner(), MAX_DECLARATIONS);
         if (batch != null && tryAdd(batch, first)) {
             for (Object next : commands.waiting()) {
                 if (!isBatchable(next) || !tryAdd(batch, next)) {

@@ -298,7 +298,8 @@ public final class DefinitionsImage {
         return bindingsBySource(source);
     }
 
-    public Set<BindingDefinition> bindingsTo(QueueName queue) {
+    /** Returns the bindings of a queue, in {@link BindingOrder}. */
+    public NavigableSet<BindingDefinition> bindingsTo(QueueName queue) {
         return bindingsByDestination(new Target(queue.vhost(), Kind.QUEUE, queue.value()));
     }
 

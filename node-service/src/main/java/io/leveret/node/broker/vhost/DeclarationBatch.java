@@ -18,15 +18,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * Collects declarations of one connection, to commit them together. It accepts only those that succeed on the local definitions, and leaves all errors to {@link VirtualHost}. Adding has no side effects. The caller checks permissions. Not thread-safe. Holds at most {@link #MAX_DECLARATIONS} declarations, with {@link #MAX_ARGUMENT_BYTES}.
+ * Collects declarations of one connection, to commit them together. It accepts only those that succeed on the local definitions, and leaves all errors to {@link VirtualHost}. Adding has no side effects. The caller checks permissions. Not thread-safe. Holds at most {@code maxSize} declarations, with {@link #MEAN_ARGUMENT_BYTES} for each.
  */
 public final class DeclarationBatch {
-    private static final int MAX_DECLARATIONS = 128;
-    private static final int MAX_ARGUMENT_BYTES = 128 << 10;
+    private static final int MEAN_ARGUMENT_BYTES = 1 << 10;
 
     private final QueueDeclarations queues;
     private final LongAdder declareCount;
     private final String owner;
+    private final int maxSize;
     private final List<DefinitionChange> changes = new ArrayList<>();
 
     /** The definitions as they will be after the accepted declarations. */
@@ -35,10 +35,12 @@ public final class DeclarationBatch {
     private int size;
     private long argumentBytes;
 
-    DeclarationBatch(QueueDeclarations queues, LongAdder declareCount, String owner, DefinitionsImage image) {
+    DeclarationBatch(
+            QueueDeclarations queues, LongAdder declareCount, String owner, int maxSize, DefinitionsImage image) {
         this.queues = queues;
         this.declareCount = declareCount;
         this.owner = owner;
+        this.maxSize = maxSize;
         this.image = image;
     }
 
@@ -59,23 +61,30 @@ public final class DeclarationBatch {
 
     /** Adds a binding, or returns false if it must be declared individually. */
     public boolean addBinding(BindingDefinition binding) {
-        if (binding.destination().kind() == Kind.QUEUE) {
-            QueueName queue =
-                    new QueueName(binding.vhost(), binding.destination().name());
-            if (QueueKind.of(queue).isInternal() || QueueDeclarations.isLocked(image, queue, owner)) {
-                return false;
-            }
-        }
         ExchangeDefinition source = image.exchange(binding.source());
         return source != null
+                && isAccessible(binding)
                 && Exchange.validateBinding(source, binding.bindingKey(), binding.arguments())
                         .isEmpty()
                 && add(new DefinitionChange.Bind(binding), binding.arguments());
     }
 
+    /** Adds the removal of a binding, or returns false if it must be removed individually. */
+    public boolean removeBinding(BindingDefinition binding) {
+        return isAccessible(binding) && add(new DefinitionChange.Unbind(binding), binding.arguments());
+    }
+
+    private boolean isAccessible(BindingDefinition binding) {
+        if (binding.destination().kind() != Kind.QUEUE) {
+            return true;
+        }
+        QueueName queue = new QueueName(binding.vhost(), binding.destination().name());
+        return !QueueKind.of(queue).isInternal() && !QueueDeclarations.isLocked(image, queue, owner);
+    }
+
     private boolean add(DefinitionChange change, Map<String, Object> arguments) {
         long bytes = HeapEstimate.of(arguments);
-        if (size == MAX_DECLARATIONS || argumentBytes + bytes > MAX_ARGUMENT_BYTES) {
+        if (size == maxSize || argumentBytes + bytes > (long) maxSize * MEAN_ARGUMENT_BYTES) {
             return false;
         }
         DefinitionChange.AppliedChange applied = change.applyTo(image);

@@ -189,9 +189,9 @@ public final class VirtualHost {
     }
 
     /** Starts a batch of a connection's declarations, or returns null if the local definitions may be stale. */
-    public @Nullable DeclarationBatch newBatch(String owner) {
+    public @Nullable DeclarationBatch newBatch(String owner, int maxSize) {
         DefinitionsImage image = services.definitions().currentImage();
-        return image == null ? null : new DeclarationBatch(queues, declareCount, owner, image);
+        return image == null ? null : new DeclarationBatch(queues, declareCount, owner, maxSize, image);
     }
 
     /** Handles a passive queue.declare. */

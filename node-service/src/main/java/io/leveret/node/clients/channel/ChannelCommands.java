@@ -93,6 +93,11 @@ public final class ChannelCommands {
         return Collections.unmodifiableCollection(backlog);
     }
 
+    /** Returns the command that follows the running one, or null. */
+    public @Nullable Object peek() {
+        return backlog.peek();
+    }
+
     /** Drops the next commands, whose work the running command has done. */
     public void skip(int count) {
         for (int i = 0; i < count; i++) {
