@@ -4,6 +4,7 @@ import io.leveret.model.Causes;
 import io.leveret.model.ShortString;
 import io.leveret.model.Values;
 import io.leveret.node.broker.definitions.SessionMirroringRules;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.clients.Passcode;
 import io.leveret.node.clients.websocket.Framing;
 import io.leveret.node.mqtt.MqttConfig;
@@ -18,6 +19,8 @@ public record MqttSettings(
         @Nullable SocketListeners plain,
         @Nullable WebListeners web,
         boolean mirrorsSessions) {
+    public static final String LITERAL_TOPICS = "LEVERET_MQTT_LITERAL_TOPICS";
+
     private static final String PREFIX = "LEVERET_MQTT";
     private static final String WEB_PREFIX = "LEVERET_WEB_MQTT";
     private static final String ALLOW_ANONYMOUS = "LEVERET_MQTT_ALLOW_ANONYMOUS";
@@ -42,6 +45,11 @@ public record MqttSettings(
         } catch (ConfigException | IllegalStateException e) {
             return List.of(Causes.describe(e));
         }
+    }
+
+    /** Returns a node's topic mapping, given its settings or null if MQTT is disabled. */
+    public static TopicMapping topicsOf(@Nullable MqttSettings settings) {
+        return settings == null ? TopicMapping.DISABLED : settings.config.topics();
     }
 
     /** Returns the startup warning of a node that accepts MQTT clients without credentials. */
@@ -83,7 +91,7 @@ public record MqttSettings(
                 allowsAnonymous ? new Passcode(user, env.string("LEVERET_MQTT_DEFAULT_PASS", "guest")) : null,
                 env.flag("LEVERET_MQTT_CERT_LOGIN"),
                 env.string("LEVERET_MQTT_VHOST", "/"),
-                exchange,
+                new TopicMapping(true, exchange, env.flag("LEVERET_MQTT_SPARKPLUG"), env.flag(LITERAL_TOPICS)),
                 "infinity".equals(env.optional(SESSION_EXPIRY))
                         ? MqttConfig.NEVER_EXPIRES
                         : capped(env, SESSION_EXPIRY, 86_400, 0, MqttConfig.NEVER_EXPIRES),
@@ -100,7 +108,6 @@ public record MqttSettings(
                         MqttConfig.MAX_PACKET_BYTES),
                 (int) capped(env, "LEVERET_MQTT_MAX_CONNECT_SIZE", 64 << 10, 1, MAX_CONNECT_BYTES),
                 queueType.equals("quorum"),
-                env.flag("LEVERET_MQTT_SPARKPLUG"),
                 (int) capped(env, "LEVERET_MQTT_MAX_SUBSCRIPTIONS", 10_000, 1, Integer.MAX_VALUE),
                 capped(env, "LEVERET_MQTT_MAX_QOS0_BACKLOG", 100_000, 0, Integer.MAX_VALUE));
     }

@@ -14,12 +14,14 @@ import java.util.function.Supplier;
 /**
  * What a connection keeps of its CONNECT, within the node's limits.
  *
+ * @param isBridge whether the client has identified itself as a Mosquitto bridge
  * @param canStoreState whether the cluster can keep a session's packet ids between its connections
  * @param expirySeconds 0 if the session ends with the connection
  * @param maxTopicAliases the number of aliases that the node may assign
  */
 record ConnectOptions(
         int level,
+        boolean isBridge,
         String clientId,
         boolean isCleanStart,
         boolean canStoreState,
@@ -35,7 +37,11 @@ record ConnectOptions(
 
     /** @throws MqttException if the CONNECT is invalid */
     static ConnectOptions of(
-            MqttConnectMessage connect, MqttConfig config, boolean canStoreState, Supplier<String> idGenerator) {
+            MqttConnectMessage connect,
+            boolean isBridge,
+            MqttConfig config,
+            boolean canStoreState,
+            Supplier<String> idGenerator) {
         MqttConnectVariableHeader header = connect.variableHeader();
         MqttProperties properties = header.properties();
         boolean isV5 = header.version() == MqttVersion.MQTT_5.protocolLevel();
@@ -65,6 +71,7 @@ record ConnectOptions(
                 isV5 || header.isCleanSession() ? 0 : MqttConfig.NEVER_EXPIRES);
         ConnectOptions options = new ConnectOptions(
                 header.version(),
+                isBridge,
                 id.isEmpty() ? idGenerator.get() : id,
                 header.isCleanSession(),
                 canStoreState,

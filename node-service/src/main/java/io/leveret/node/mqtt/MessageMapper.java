@@ -10,7 +10,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.MessagePropertiesBuilder;
 import io.leveret.node.broker.message.Property;
-import io.leveret.node.broker.mqtt.Topics;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.runtime.NodeClock;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import java.util.ArrayList;
@@ -52,12 +52,11 @@ final class MessageMapper {
     private MessageMapper() {}
 
     static String routingKey(String topic, MqttConfig config) {
-        String escaped = config.escape(topic);
-        String error = Topics.validateTopic(escaped);
+        String error = config.topics().validateTopic(topic);
         if (error != null) {
             throw new MqttException(Reason.INVALID_TOPIC, error + ": '" + topic + "'");
         }
-        return Topics.toRoutingKey(escaped);
+        return config.topics().toRoutingKey(topic);
     }
 
     /** @param clock null for a will, whose expiry starts only when it is published */
@@ -81,7 +80,7 @@ final class MessageMapper {
         if (Packet.property(properties, MqttProperties.RESPONSE_TOPIC) instanceof String topic) {
             String key = routingKey(topic, config);
             headers.put(REPLY_TO_TOPIC, key);
-            if (!config.toTopic(key).equals(topic)) {
+            if (!config.topics().toTopic(key).equals(topic)) {
                 headers.put(RESPONSE_TOPIC, topic);
             }
         }
@@ -190,8 +189,8 @@ final class MessageMapper {
             out.putByte(MqttProperties.CONTENT_TYPE).putString(type);
         }
         if (headers.get(REPLY_TO_TOPIC) instanceof String key
-                && headers.getOrDefault(RESPONSE_TOPIC, config.toTopic(key)) instanceof String topic
-                && Topics.validateTopic(topic) == null) {
+                && headers.getOrDefault(RESPONSE_TOPIC, config.topics().toTopic(key)) instanceof String topic
+                && TopicMapping.validateName(topic) == null) {
             out.putByte(MqttProperties.RESPONSE_TOPIC).putString(topic);
         }
         Object correlation = properties.has(Property.CORRELATION_ID)

@@ -8,7 +8,6 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.SessionStore;
-import io.leveret.node.broker.mqtt.Topics;
 import io.leveret.node.broker.mqtt.Will;
 import io.leveret.node.clients.ChannelStatistics;
 import io.leveret.node.clients.ClientErrorMapper;
@@ -101,6 +100,7 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
                 () -> channel.awaitAdmission(() -> {}),
                 checkAccess,
                 () -> acquireClientId(connect),
+                queues::remapFilters,
                 checkAccess,
                 queues::deleteStale,
                 this::startSession,
@@ -279,14 +279,11 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
     }
 
     boolean isDestinationStalled(String topic) {
-        return ShortString.fits(topic)
+        String key = config().topics().toRoutingKey(topic);
+        return ShortString.fits(key)
                 && channel.publisher()
-                        .isDestinationStalled(new Message(
-                                config().exchange(),
-                                Topics.toRoutingKey(config().escape(topic)),
-                                MessageProperties.NONE,
-                                new byte[0],
-                                false));
+                        .isDestinationStalled(
+                                new Message(config().exchange(), key, MessageProperties.NONE, new byte[0], false));
     }
 
     void onWritable() {

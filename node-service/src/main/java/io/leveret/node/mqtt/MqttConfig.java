@@ -1,6 +1,6 @@
 package io.leveret.node.mqtt;
 
-import io.leveret.node.broker.mqtt.Topics;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.clients.Passcode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +18,7 @@ public record MqttConfig(
         @Nullable Passcode anonymousLogin,
         boolean isCertificateLogin,
         String defaultVhost,
-        String exchange,
+        TopicMapping topics,
         long maxSessionExpirySeconds,
         int prefetch,
         int maxTopicAliases,
@@ -27,18 +27,13 @@ public record MqttConfig(
         int maxPacketBytes,
         int maxConnectBytes,
         boolean usesQuorumQueues,
-        boolean isSparkplug,
         int maxSubscriptions,
         long maxQos0Backlog) {
     public static final long NEVER_EXPIRES = 0xffff_ffffL;
     /** The largest length that a fixed header can express. */
     public static final int MAX_PACKET_BYTES = 268_435_455;
 
-    String escape(String topic) {
-        return Topics.escape(topic, isSparkplug);
-    }
-
-    String toTopic(String routingKey) {
-        return Topics.toTopic(routingKey, isSparkplug);
+    public String exchange() {
+        return topics.exchange();
     }
 }

@@ -159,6 +159,7 @@ final class MqttConnection extends ClientConnection
     private void logIn(MqttConnectMessage connect) {
         ConnectOptions accepted = ConnectOptions.of(
                 connect,
+                decoder.isBridge(),
                 config,
                 services.definitions().image().isEnabled(Feature.MQTT_SESSIONS),
                 () -> server.services().vhosts().generateName("auto"));

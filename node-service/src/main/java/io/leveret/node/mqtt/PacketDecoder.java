@@ -28,6 +28,8 @@ final class PacketDecoder implements IncomingBodies.BodyListener {
     private static final int QOS_BITS = 0x06;
     private static final int DUP_BIT = 0x08;
     private static final int TYPE_BITS = 0xf0;
+    /** Set in the protocol level of MQTT 3 by a Mosquitto bridge with {@code try_private}. */
+    private static final int BRIDGE_BIT = 0x80;
     /** The bytes of a CONNECT up to and including its level, if the protocol name is "MQTT". */
     private static final int VERSION_BYTES = 7;
 
@@ -45,6 +47,7 @@ final class PacketDecoder implements IncomingBodies.BodyListener {
     private IncomingBodies.Reservation reservation = IncomingBodies.Reservation.NONE;
     private long packetCount;
     private boolean isV5;
+    private boolean isBridge;
     private boolean isClosed;
 
     interface Listener {
@@ -101,12 +104,27 @@ final class PacketDecoder implements IncomingBodies.BodyListener {
         }
         byte[] bytes = PacketBuilder.allocate(firstByte, headBytes, 0);
         in.readerIndex(contentStart).readBytes(bytes, bytes.length - headBytes, headBytes);
+        if (packetCount == 0) {
+            isBridge = clearBridgeBit(bytes, bytes.length - headBytes);
+        }
         head = PacketParser.parse(bytes, isV5);
         payloadBytes = length - headBytes;
         if (payloadBytes > MessagePool.SMALL_BYTES) {
             reservation = listener.reserve(payloadBytes, this);
         }
         return true;
+    }
+
+    /** Clears the bit in a CONNECT, because Netty refuses it, and returns whether it was set. */
+    private static boolean clearBridgeBit(byte[] connect, int nameIndex) {
+        int index = nameIndex + Short.BYTES + Byte.toUnsignedInt(connect[nameIndex + 1]);
+        int level = index < connect.length ? Byte.toUnsignedInt(connect[index]) ^ BRIDGE_BIT : 0;
+        boolean isSet =
+                level == MqttVersion.MQTT_3_1.protocolLevel() || level == MqttVersion.MQTT_3_1_1.protocolLevel();
+        if (isSet) {
+            connect[index] = (byte) level;
+        }
+        return isSet;
     }
 
     /** Clears flags that carry no information, but which Netty refuses. MQTT 3.1 sets DUP on any resent packet, and both RabbitMQ and Mosquitto ignore the flags of an acknowledgement. */
@@ -226,6 +244,10 @@ final class PacketDecoder implements IncomingBodies.BodyListener {
     /** Whether the CONNECT, even an invalid one, has asked for MQTT 5. */
     boolean isV5() {
         return isV5;
+    }
+
+    boolean isBridge() {
+        return isBridge;
     }
 
     long packetCount() {

@@ -84,9 +84,7 @@ final class PacketParser {
         String text =
                 cause == null ? "a packet's length does not match its content" : String.valueOf(cause.getMessage());
         if (cause instanceof MqttUnacceptableProtocolVersionException) {
-            return new MqttException(
-                    Reason.UNSUPPORTED_VERSION,
-                    "the protocol is not MQTT 3.1, 3.1.1 or 5 (a Mosquitto bridge needs try_private false)");
+            return new MqttException(Reason.UNSUPPORTED_VERSION, "the protocol is not MQTT 3.1, 3.1.1 or 5");
         } else if (cause instanceof MqttIdentifierRejectedException) {
             return new MqttException(Reason.INVALID_CLIENT_ID, text);
         }

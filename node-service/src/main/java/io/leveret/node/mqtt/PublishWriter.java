@@ -2,7 +2,7 @@ package io.leveret.node.mqtt;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.mqtt.RetainedPage;
-import io.leveret.node.broker.mqtt.Topics;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.channel.ChannelConsumers;
@@ -92,8 +92,8 @@ final class PublishWriter {
             int flags,
             List<TopicSubscription> matches,
             @Nullable Long expiresAtMillis) {
-        String topic = session.config().toTopic(message.routingKey());
-        String error = Topics.validateTopic(topic);
+        String topic = session.config().topics().toTopic(message.routingKey());
+        String error = TopicMapping.validateName(topic);
         if (error != null) {
             reject(tag, topic, error);
             return;

@@ -72,8 +72,7 @@ final class SessionQueues {
         return Stream.of(0, 1)
                 .filter(qos -> isStored(image, qos))
                 .flatMap(qos -> bindings(image, qos)
-                        .map(binding -> TopicSubscription.of(
-                                binding, qos, session.options().isV5())))
+                        .map(binding -> TopicSubscription.of(binding, qos, session.options())))
                 .toList();
     }
 
@@ -91,7 +90,7 @@ final class SessionQueues {
         for (BindingDefinition binding : bindingsFor(subscription)) {
             QueueName queue = context.queueName(binding.destination().name());
             checkUse(queue);
-            context.permissions().checkBind(queue, exchange(), subscription.filterKey());
+            context.permissions().checkBind(queue, exchange(), subscription.currentKey(session.config()));
         }
     }
 
@@ -125,6 +124,13 @@ final class SessionQueues {
     private BindingDefinition binding(String queue, String key, Map<String, Object> arguments) {
         return new BindingDefinition(
                 exchange(), new BindingDefinition.Destination(BindingDefinition.Kind.QUEUE, queue), key, arguments);
+    }
+
+    /** Rebinds the stored subscriptions that were made with the other topic mapping. */
+    void remapFilters() {
+        if (!session.options().isCleanStart()) {
+            session.withDefinitions(image -> awaitAll(Stream.of(SubscriptionRemapper.remap(session, image))));
+        }
     }
 
     /** Deletes the exclusive queues of the client id's earlier connections. */

@@ -193,9 +193,8 @@ final class SubscriptionBatch {
                 !filter.isShared() || !option.isNoLocal(),
                 Reason.PROTOCOL_ERROR,
                 "a shared subscription must not be no-local");
-        return new TopicSubscription(
-                filter.filterKey(),
-                filter.group(),
+        return filter.withOptions(
+                session.options(),
                 Math.min(
                         option.qos().value(),
                         filter.isShared() ? 1 : session.options().maxQos()),

@@ -3,20 +3,28 @@ package io.leveret.node.mqtt;
 import io.leveret.model.ShortString;
 import io.leveret.model.definition.BindingDefinition;
 import io.leveret.model.definition.MqttQueueNames;
-import io.leveret.node.broker.mqtt.Topics;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A subscription, and its representation as a binding of a session's queue.
  *
  * @param filterKey the filter as a binding key, without any {@code $share} prefix
+ * @param filter the filter as the client has sent it, if its key depends on the {@link TopicMapping}
  * @param group the name of a shared subscription, or empty
  * @param id the subscription identifier, or 0
  */
 record TopicSubscription(
-        String filterKey, String group, int qos, boolean isNoLocal, boolean isRetainAsPublished, int id) {
+        String filterKey,
+        @Nullable String filter,
+        String group,
+        int qos,
+        boolean isNoLocal,
+        boolean isRetainAsPublished,
+        int id) {
     static final String SHARE_PREFIX = "$share/";
 
     private static final String OPTIONS = "x-mqtt-subscription-opts";
@@ -33,17 +41,24 @@ record TopicSubscription(
             int end = text.indexOf('/', SHARE_PREFIX.length());
             group = end < 0 ? "" : text.substring(SHARE_PREFIX.length(), end);
             MqttException.check(
-                    Topics.validateTopic(group) == null && text.indexOf('\n') < 0 && text.indexOf('\r') < 0,
+                    TopicMapping.validateName(group) == null && text.indexOf('\n') < 0 && text.indexOf('\r') < 0,
                     Reason.INVALID_FILTER,
                     "expected $share/NAME/FILTER, without line breaks or wildcards in the name");
             filter = text.substring(end + 1);
         }
-        filter = config.escape(filter);
-        String error = Topics.validateFilter(filter);
+        TopicMapping topics = config.topics();
+        String error = topics.validateFilter(filter);
         if (error != null) {
             throw new MqttException(Reason.INVALID_FILTER, error);
         }
-        TopicSubscription subscription = new TopicSubscription(Topics.toBindingKey(filter), group, 0, false, false, 0);
+        TopicSubscription subscription = new TopicSubscription(
+                topics.toBindingKey(filter),
+                topics.isAffectedByMapping(filter) ? filter : null,
+                group,
+                0,
+                false,
+                false,
+                0);
         MqttException.check(
                 group.isEmpty() || ShortString.fits(subscription.sharedQueue()),
                 Reason.INVALID_FILTER,
@@ -52,18 +67,32 @@ record TopicSubscription(
     }
 
     /** Restores a subscription. Its options apply only to an MQTT 5 connection. */
-    static TopicSubscription of(BindingDefinition binding, int qos, boolean isV5) {
+    static TopicSubscription of(BindingDefinition binding, int qos, ConnectOptions client) {
         String key = binding.bindingKey();
-        Map<?, ?> options = isV5 && binding.arguments().get(OPTIONS) instanceof Map<?, ?> table ? table : Map.of();
+        Map<?, ?> options =
+                client.isV5() && binding.arguments().get(OPTIONS) instanceof Map<?, ?> table ? table : Map.of();
         String group =
                 binding.arguments().get(GROUP) instanceof String name && key.startsWith(prefix(name)) ? name : "";
-        return new TopicSubscription(
-                key.substring(prefix(group).length()),
-                group,
+        TopicSubscription stored = new TopicSubscription(
+                key.substring(prefix(group).length()), TopicMapping.filterOf(binding), group, qos, false, false, 0);
+        return stored.withOptions(
+                client,
                 qos,
                 Boolean.TRUE.equals(options.get(NO_LOCAL)),
                 Boolean.TRUE.equals(options.get(RETAIN_AS_PUBLISHED)),
                 options.get(ID) instanceof Number id ? id.intValue() & MqttConfig.MAX_PACKET_BYTES : 0);
+    }
+
+    /** Sets the options. A bridge cannot request any, but must neither get an echo nor lose the retain flag. */
+    TopicSubscription withOptions(ConnectOptions client, int newQos, boolean noLocal, boolean keepsRetain, int newId) {
+        boolean isBridged = client.isBridge() && !isShared();
+        return new TopicSubscription(
+                filterKey, filter, group, newQos, noLocal || isBridged, keepsRetain || isBridged, newId);
+    }
+
+    /** Returns the filter's key on this node, even if the subscription was stored with the other topic mapping. */
+    String currentKey(MqttConfig config) {
+        return config.topics().remap(filterKey, filter);
     }
 
     private static String prefix(String group) {
@@ -78,12 +107,15 @@ record TopicSubscription(
     Map<String, Object> bindingArguments(boolean isV5) {
         Map<String, Object> arguments = new TreeMap<>();
         if (isV5) {
-            arguments.put("x-binding-key", key());
+            arguments.put(TopicMapping.KEY_ARGUMENT, key());
         }
         if (hasOptions()) {
             arguments.put(
                     OPTIONS,
                     new TreeMap<>(Map.of(NO_LOCAL, isNoLocal, RETAIN_AS_PUBLISHED, isRetainAsPublished, ID, id)));
+        }
+        if (filter != null) {
+            arguments.put(TopicMapping.FILTER_ARGUMENT, filter);
         }
         if (isShared()) {
             arguments.put(GROUP, group);
@@ -104,7 +136,7 @@ record TopicSubscription(
     }
 
     boolean hides(String routingKey) {
-        return Topics.isHidden(routingKey, filterKey);
+        return TopicMapping.isHidden(routingKey, filterKey);
     }
 
     /** Whether a topic exchange routes the key to this filter. */

@@ -36,6 +36,7 @@ import io.leveret.node.cluster.replication.LocalReplicas;
 import io.leveret.node.cluster.replication.QueueCopyDispatcher;
 import io.leveret.node.cluster.replication.context.IndexMemory;
 import io.leveret.node.cluster.safety.SafetyLog;
+import io.leveret.node.config.MqttSettings;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.control.definitions.DefinitionSync;
 import io.leveret.node.control.definitions.LocalDefinitions;
@@ -168,7 +169,7 @@ final class BrokerComponents {
         vhosts = new VirtualHosts(new VhostServices(
                 store, queues, loops.next(), deps.randomness(), newPublishServices(replies), timeline::recordRemoval));
         mqtt = newMqttService();
-        permissions = new Permissions(store);
+        permissions = new Permissions(store, MqttSettings.topicsOf(deps.config().mqtt())::escape);
         WorkerPool hashingPool = resources.add(new WorkerPool("hashing", HASHING_THREADS, MAX_PENDING_HASHES));
         authenticator = resources.add(new Authenticator(permissions, hashingPool, config.auth(), clock, loops.next()));
         replicas.context().setDeadLetterSinkFactory(new DeadLetterRouter(vhosts, store, clock)::createSink);

@@ -225,10 +225,7 @@ final class ControlApi {
     }
 
     private static TopicMapping topicMapping(BrokerComponents broker) {
-        MqttSettings mqtt = broker.deps.config().mqtt();
-        return mqtt == null
-                ? TopicMapping.DISABLED
-                : new TopicMapping(true, mqtt.config().exchange(), mqtt.config().isSparkplug());
+        return MqttSettings.topicsOf(broker.deps.config().mqtt());
     }
 
     private DiagnosisResource newDiagnosisResource(ResourceContext resources, NodeClock clock) {

@@ -25,6 +25,7 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.SessionState;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.clients.websocket.Framing;
 import io.leveret.node.clients.websocket.WebSocketConfig;
 import io.leveret.node.mqtt.MqttConfig;
@@ -375,7 +376,7 @@ class ClientConnectionContractTest {
                 null,
                 false,
                 "/",
-                "amq.topic",
+                new TopicMapping(true, "amq.topic", false, false),
                 0,
                 10,
                 0,
@@ -383,7 +384,6 @@ class ClientConnectionContractTest {
                 Duration.ofMinutes(1),
                 1 << 20,
                 1 << 10,
-                false,
                 false,
                 10,
                 0);

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +30,18 @@ public final class Permissions {
     private static final int MAX_CACHED_DECISIONS = 50_000;
 
     private final Definitions definitions;
+    private final UnaryOperator<String> mqttEscaper;
     private final Map<PermissionDefinition, CompiledPermission> cache = new ConcurrentHashMap<>();
     private final Map<TopicPermissionDefinition, CompiledTopic> topicCache = new ConcurrentHashMap<>();
     private final AtomicInteger decisionCount = new AtomicInteger();
 
     public Permissions(Definitions definitions) {
+        this(definitions, UnaryOperator.identity());
+    }
+
+    /** @param mqttEscaper converts a level of an MQTT topic to the form that it has in a routing key */
+    public Permissions(Definitions definitions, UnaryOperator<String> mqttEscaper) {
+        this.mqttEscaper = mqttEscaper;
         this.definitions = definitions;
         definitions.addListener((delta, image) -> {
             if (delta.isReload() || !delta.access().isEmpty()) {
@@ -86,14 +94,14 @@ public final class Permissions {
                     ? null
                     : definitions.image().topicPermission(user, check.vhost(), check.name());
             if (topic == null
-                    || !(topic.write().contains(TopicPattern.CLIENT_ID)
-                            || topic.read().contains(TopicPattern.CLIENT_ID))) {
+                    || !(TopicPattern.dependsOnClient(topic.write(), user, check.vhost(), mqttEscaper)
+                            || TopicPattern.dependsOnClient(topic.read(), user, check.vhost(), mqttEscaper))) {
                 return allowsTopic(
                         user, check.permission(), new ExchangeName(check.vhost(), check.name()), check.routingKey());
             }
             ClientTopic cached = clientTopic;
             if (cached == null || !cached.topic.equals(topic) || !cached.clientId.equals(check.clientId())) {
-                cached = new ClientTopic(topic, check.clientId(), new CompiledTopic(topic, check.clientId()));
+                cached = new ClientTopic(topic, check.clientId(), new CompiledTopic(topic, check.clientId(), mqttEscaper));
                 clientTopic = cached;
             }
             return cached.compiled.allows(check.permission(), check.routingKey());
@@ -138,7 +146,7 @@ public final class Permissions {
             if (topicCache.size() >= MAX_CACHED_PERMISSIONS) {
                 topicCache.clear();
             }
-            compiled = topicCache.computeIfAbsent(topic, key -> new CompiledTopic(key, ""));
+            compiled = topicCache.computeIfAbsent(topic, key -> new CompiledTopic(key, "", UnaryOperator.identity()));
         }
         return compiled.allows(permission, routingKey);
     }
@@ -213,17 +221,14 @@ public final class Permissions {
     /** A topic permission with compiled patterns. It has no cache, because there may be any number of routing keys. */
     private record CompiledTopic(
             @Nullable BoundedPattern write, @Nullable BoundedPattern read) {
-        CompiledTopic(TopicPermissionDefinition topic, String clientId) {
-            this(expandAndCompile(topic, topic.write(), clientId), expandAndCompile(topic, topic.read(), clientId));
+        CompiledTopic(TopicPermissionDefinition topic, String clientId, UnaryOperator<String> keyEscaper) {
+            this(
+                    compile(TopicPattern.expand(topic.write(), topic.user(), topic.vhost(), clientId, keyEscaper)),
+                    compile(TopicPattern.expand(topic.read(), topic.user(), topic.vhost(), clientId, keyEscaper)));
         }
 
         boolean allows(Permission permission, String key) {
             return matches(permission == Permission.WRITE ? write : read, key);
-        }
-
-        private static @Nullable BoundedPattern expandAndCompile(
-                TopicPermissionDefinition topic, String pattern, String clientId) {
-            return compile(TopicPattern.expand(pattern, topic.user(), topic.vhost(), clientId));
         }
     }
 

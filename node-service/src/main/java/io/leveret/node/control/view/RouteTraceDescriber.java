@@ -18,7 +18,6 @@ import io.leveret.node.broker.message.CcHeaders;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.mqtt.TopicMapping;
-import io.leveret.node.broker.mqtt.Topics;
 import io.leveret.node.broker.vhost.ReplyAddress;
 import io.leveret.node.control.http.Json;
 import java.util.HashSet;
@@ -174,7 +173,7 @@ final class RouteTraceDescriber {
     }
 
     private String describeHiding(BindingDefinition binding, String routingKey) {
-        return isSubscription(binding) && Topics.isHidden(routingKey, binding.bindingKey())
+        return isSubscription(binding) && TopicMapping.isHidden(routingKey, binding.bindingKey())
                 ? "not delivered, because a leading wildcard does not match a leading $"
                 : "";
     }

@@ -12,7 +12,6 @@ import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.RetainedStore;
 import io.leveret.node.broker.mqtt.TopicMapping;
-import io.leveret.node.broker.mqtt.Topics;
 import io.leveret.node.control.http.Await;
 import io.leveret.node.control.http.ControlApiException;
 import io.leveret.node.control.http.ControlRequest;
@@ -47,11 +46,11 @@ public final class RetainedResource {
     private HandlerResponse list(ControlRequest request) {
         String filter = request.query().getOrDefault("filter", "#");
         String count = request.query().getOrDefault("count", "100");
-        refuseIfInvalid(Topics.validateFilter(filter));
+        refuseIfInvalid(mapping.get().validateFilter(filter));
         if (!count.matches("[1-9][0-9]{0,2}|1000")) {
             throw ControlApiException.badRequest("count must be a whole number from 1 to 1000");
         }
-        String key = mapping.get().toKey(filter);
+        String key = mapping.get().toBindingKey(filter);
         permissions(request).checkReadExchange(exchange(request), key);
         return HandlerResponse.ok(read(request.vhost(), key, request.query().get("after"), Integer.parseInt(count)));
     }
@@ -86,9 +85,8 @@ public final class RetainedResource {
 
     private HandlerResponse delete(ControlRequest request) {
         String topic = request.pathParam("topic");
-        String key = mapping.get().toKey(topic);
-        refuseIfInvalid(Topics.validateTopic(topic));
-        refuseIfInvalid(Topics.validateTopic(key)); // Sparkplug's escape makes it longer
+        String key = mapping.get().toRoutingKey(topic);
+        refuseIfInvalid(mapping.get().validateTopic(topic));
         permissions(request).checkPublish(exchange(request)).check(key);
         Await.result(store.get().delete(request.vhost(), key));
         return HandlerResponse.noContent();

@@ -10,7 +10,6 @@ import io.leveret.node.broker.message.Expiration;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.mqtt.TopicMapping;
-import io.leveret.node.broker.mqtt.Topics;
 import io.leveret.node.broker.vhost.VirtualHost;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.control.http.ControlApiException;
@@ -74,8 +73,7 @@ public final class RouteExplanationResource {
         if (topic != null && !name.value().equals(mapping.exchange())) {
             warnings.add("MQTT clients publish to exchange '" + mapping.exchange() + "', not to this one.");
         }
-        String key =
-                topic == null ? MessageResource.parseRoutingKey(request) : Topics.toRoutingKey(mapping.escape(topic));
+        String key = topic == null ? MessageResource.parseRoutingKey(request) : mapping.toRoutingKey(topic);
         return HandlerResponse.ok(
                 new RouteExplainer(vhost, image, mapping).explain(parseMessage(request, name, key), topic, warnings));
     }
@@ -88,7 +86,7 @@ public final class RouteExplanationResource {
             throw ControlApiException.badRequest("give either a routing key or an MQTT topic");
         }
         String topic = request.json().path("mqtt_topic").asString("");
-        String error = Topics.validateTopic(mapping.escape(topic));
+        String error = mapping.validateTopic(topic);
         if (error != null) {
             throw ControlApiException.badRequest(error);
         }
