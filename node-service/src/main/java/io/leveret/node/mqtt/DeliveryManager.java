@@ -3,6 +3,7 @@ package io.leveret.node.mqtt;
 import static java.util.Objects.requireNonNull;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.clients.ConnectionContext;
@@ -56,7 +57,17 @@ final class DeliveryManager {
         }
 
         @Override
+        public boolean needsMessageIds() {
+            return true;
+        }
+
+        @Override
         public void write(long tag, boolean isRedelivered, Message message) {
+            write(tag, null, isRedelivered, message);
+        }
+
+        @Override
+        public void write(long tag, @Nullable MessageId id, boolean isRedelivered, Message message) {
             List<TopicSubscription> matches = sharedKey == null
                     ? subscriptions.match(message.routingKey(), qos)
                     : List.of(requireNonNull(subscriptions.get(sharedKey)));

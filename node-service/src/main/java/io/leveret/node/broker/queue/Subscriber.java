@@ -1,7 +1,9 @@
 package io.leveret.node.broker.queue;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.runtime.SerialExecutor;
+import org.jspecify.annotations.Nullable;
 
 /** The callbacks from a queue to a consumer. All except {@link #isWritable} run on the subscriber's executor. */
 public interface Subscriber {
@@ -20,6 +22,19 @@ public interface Subscriber {
 
     /** Delivers a message. Numbers start at 1, and identify the delivery in {@link Subscription#settle}. */
     void deliver(long number, Message message, boolean isRedelivered);
+
+    /** Delivers a message with its id, which is null unless {@link #needsInlineIds}, and during an upgrade. */
+    default void deliver(long number, @Nullable MessageId id, Message message, boolean isRedelivered) {
+        deliver(number, message, isRedelivered);
+    }
+
+    /**
+     * Whether each delivery must carry its message's id, even a no-ack one. Unlike {@link #needsMessageIds}, this costs
+     * no frame of its own, and the ids are not tracked. Constant. May be called from any thread.
+     */
+    default boolean needsInlineIds() {
+        return false;
+    }
 
     /** Whether {@link #onMessageId} must be called for each delivery. Read once, when the subscription is opened. */
     default boolean needsMessageIds() {

@@ -1,6 +1,7 @@
 package io.leveret.node.clients.channel;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.Subscription.Settlement;
@@ -289,7 +290,8 @@ public final class ChannelConsumers implements ConsumerSession.Host {
     }
 
     @Override
-    public void deliver(ConsumerSession session, long number, Message message, boolean isRedelivered) {
+    public void deliver(
+            ConsumerSession session, long number, @Nullable MessageId id, Message message, boolean isRedelivered) {
         context.readingGate().onDelivered();
         long tag;
         if (session.isNoAck()) {
@@ -305,7 +307,7 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         }
         session.counts.redelivered += isRedelivered ? 1 : 0;
         trace(session, message, isRedelivered);
-        session.writer().write(tag, isRedelivered, message);
+        session.writer().write(tag, id, isRedelivered, message);
         if (!session.isNoAck()) {
             channelPrefetch.onDelivered(session);
         }

@@ -3,6 +3,7 @@ package io.leveret.node.clients.channel;
 import io.leveret.node.broker.auth.AuthorizationPendingException;
 import io.leveret.node.broker.auth.LoginAttempts;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -40,6 +41,16 @@ public interface ChannelContext {
     /** Sends deliveries to one consumer. */
     interface DeliveryWriter {
         void write(long tag, boolean isRedelivered, Message message);
+
+        /** Sends a delivery with its id, which is null unless {@link #needsMessageIds}, and during an upgrade. */
+        default void write(long tag, @Nullable MessageId id, boolean isRedelivered, Message message) {
+            write(tag, isRedelivered, message);
+        }
+
+        /** Whether the writer needs the id of each message in its queue. Constant. Called from any thread. */
+        default boolean needsMessageIds() {
+            return false;
+        }
 
         /** Whether the consumer starts {@linkplain ChannelConsumers#setHeld held}. */
         default boolean isInitiallyHeld() {

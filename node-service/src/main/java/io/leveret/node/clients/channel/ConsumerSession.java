@@ -1,6 +1,7 @@
 package io.leveret.node.clients.channel;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription;
 import io.leveret.node.broker.queue.SubscriptionOptions;
@@ -8,6 +9,7 @@ import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.DeliveryCounts;
 import io.leveret.node.clients.SendBuffer;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The channel's side of one consumer. Used on the connection's event loop. Its states are:
@@ -68,7 +70,8 @@ final class ConsumerSession extends DeliverySession {
         void pauseForPrefetch(ConsumerSession consumer);
 
         /** Sends one delivery to the client. */
-        void deliver(ConsumerSession session, long number, Message message, boolean isRedelivered);
+        void deliver(
+                ConsumerSession session, long number, @Nullable MessageId id, Message message, boolean isRedelivered);
 
         /** Called when the queue has cancelled the consumer. */
         void onCancelledByQueue(ConsumerSession session);
@@ -122,14 +125,24 @@ final class ConsumerSession extends DeliverySession {
     }
 
     @Override
+    public boolean needsInlineIds() {
+        return writer.needsMessageIds();
+    }
+
+    @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
+        deliver(number, null, message, isRedelivered);
+    }
+
+    @Override
+    public void deliver(long number, @Nullable MessageId id, Message message, boolean isRedelivered) {
         Subscription subscription = subscription();
         if (isClosed()) {
             return;
         } else if (isReturning && subscription != null) {
             subscription.returnUndelivered(number);
         } else if (!isActive || isHeld || subscription == null) {
-            buffered.add(new BufferedDelivery(number, message, isRedelivered));
+            buffered.add(new BufferedDelivery(number, id, message, isRedelivered));
             returnExcess();
         } else if (isCancelled) {
             subscription.returnUndelivered(number);
@@ -140,7 +153,7 @@ final class ConsumerSession extends DeliverySession {
             subscription.returnUndelivered(number);
             returnInFlight();
         } else {
-            host.deliver(this, number, message, isRedelivered);
+            host.deliver(this, number, id, message, isRedelivered);
         }
     }
 
@@ -177,7 +190,7 @@ final class ConsumerSession extends DeliverySession {
         }
         while (!isHeld && !buffered.isEmpty()) {
             BufferedDelivery delivery = buffered.remove();
-            deliver(delivery.number, delivery.message, delivery.isRedelivered);
+            deliver(delivery.number, delivery.id, delivery.message, delivery.isRedelivered);
         }
         if (isResumePending && !isReturning && !isClosed()) {
             isResumePending = false;
@@ -314,5 +327,5 @@ final class ConsumerSession extends DeliverySession {
         }
     }
 
-    private record BufferedDelivery(long number, Message message, boolean isRedelivered) {}
+    private record BufferedDelivery(long number, @Nullable MessageId id, Message message, boolean isRedelivered) {}
 }

@@ -1,7 +1,9 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Receives a leader's events for a subscription. Called on the subscriber's executor. Each callback identifies its
@@ -16,7 +18,7 @@ interface LeaderSessionListener {
     /** Called when the node does not lead the queue in the session's epoch. The session is closed. */
     void onNotLeader(LeaderSession session);
 
-    void onDelivery(LeaderSession session, long number, Message message, boolean isRedelivered);
+    void onDelivery(LeaderSession session, long number, @Nullable MessageId id, Message message, boolean isRedelivered);
 
     /** Reports the id and requeue count of a delivered message. Number 0 marks the end of the earlier deliveries. */
     void onMessageId(LeaderSession session, long number, long epoch, long index, long requeueCount);

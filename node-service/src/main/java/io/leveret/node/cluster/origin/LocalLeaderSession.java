@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.queue.SubscriptionOptions;
@@ -192,10 +193,20 @@ final class LocalLeaderSession implements LeaderSession, Subscriber {
     }
 
     @Override
-    @SuppressWarnings("IllegalCatch") // an error in one connection must not break the calling queue
+    public boolean needsInlineIds() {
+        return subscriber.needsInlineIds();
+    }
+
+    @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
+        deliver(number, null, message, isRedelivered);
+    }
+
+    @Override
+    @SuppressWarnings("IllegalCatch") // an error in one connection must not break the calling queue
+    public void deliver(long number, @Nullable MessageId id, Message message, boolean isRedelivered) {
         try {
-            listener.onDelivery(this, number, message, isRedelivered);
+            listener.onDelivery(this, number, id, message, isRedelivered);
         } catch (RuntimeException e) {
             subscriberExecutor.execute(() -> {
                 throw e;

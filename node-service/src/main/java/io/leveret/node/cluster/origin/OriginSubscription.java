@@ -2,6 +2,7 @@ package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
@@ -347,7 +348,8 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
     }
 
     @Override
-    public void onDelivery(LeaderSession source, long number, Message message, boolean isRedelivered) {
+    public void onDelivery(
+            LeaderSession source, long number, @Nullable MessageId id, Message message, boolean isRedelivered) {
         if (source != session) {
             return;
         }
@@ -358,7 +360,7 @@ final class OriginSubscription implements Subscription, LeaderSessionListener {
             return;
         }
         isGetDelivered = !pendingGets.isEmpty();
-        subscriber.deliver(lastDeliveryNumber, message, isRedelivered);
+        subscriber.deliver(lastDeliveryNumber, id, message, isRedelivered);
         if (source.isRemote() && !isBackpressured && !subscriber.isWritable()) {
             isBackpressured = true;
             source.pause();

@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription.Settlement;
@@ -36,6 +37,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     private final long sessionId;
     private final SubscriptionOptions options;
     private final boolean needsMessageIds;
+    private final boolean needsInlineIds;
     private @Nullable LeaderSubscription subscription;
     private boolean isPaused;
     private boolean isWaiting;
@@ -53,7 +55,8 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
             PeerLink link,
             LinkScheduler scheduler,
             long sessionId,
-            RemoteFrame.SubscribeRequest request) {
+            RemoteFrame.SubscribeRequest request,
+            boolean needsInlineIds) {
         this.replica = replica;
         this.epoch = epoch;
         this.link = link;
@@ -63,6 +66,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         this.sessionId = sessionId;
         this.options = request.options();
         this.needsMessageIds = request.needsMessageIds();
+        this.needsInlineIds = needsInlineIds;
     }
 
     /** Subscribes at the leader and responds to the remote node. Returns whether the subscription succeeded. */
@@ -250,7 +254,17 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     }
 
     @Override
+    public boolean needsInlineIds() {
+        return needsInlineIds;
+    }
+
+    @Override
     public void deliver(long number, Message message, boolean isRedelivered) {
+        deliver(number, null, message, isRedelivered);
+    }
+
+    @Override
+    public void deliver(long number, @Nullable MessageId id, Message message, boolean isRedelivered) {
         if (mayOverdraw && !link.isWritable(TrafficClass.CLIENT)) {
             scheduler.useOverdraft();
         }
@@ -259,7 +273,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
         outbox.send(
                 TrafficClass.CLIENT,
                 PeerServiceId.QUEUE_CLIENTS,
-                RemoteFrame.deliverHead(sessionId, number, message, isRedelivered),
+                RemoteFrame.deliverHead(sessionId, number, id, message, isRedelivered),
                 ByteBuffer.wrap(message.header()),
                 ByteBuffer.wrap(message.body()));
     }

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.origin;
 
 import io.leveret.model.LosslessUtf8;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -45,6 +46,8 @@ final class RemoteFrame {
     static final byte CLAIM_PREPARED = 13;
     static final byte REQUEST_SETTLEMENT_REPORT = 14;
     static final byte ABORT = 15;
+    /** Like {@link #SUBSCRIBE}, for deliveries as {@link #DELIVER_WITH_ID}. Needs the flag {@code mqtt_sessions}. */
+    static final byte SUBSCRIBE_WITH_IDS = 16;
 
     static final byte SUBSCRIBED = 33;
     static final byte REFUSED = 34;
@@ -60,6 +63,7 @@ final class RemoteFrame {
     static final byte CLAIMABLE = 41;
 
     static final byte SETTLEMENTS_DURABLE = 42;
+    static final byte DELIVER_WITH_ID = 43;
 
     static final int HEAD_BYTES = 9;
     private static final int NEEDS_MESSAGE_IDS = 8;
@@ -165,6 +169,11 @@ final class RemoteFrame {
         return priority instanceof Number number ? number.intValue() : 0;
     }
 
+    /** Turns a subscribe request into one for {@link #DELIVER_WITH_ID}. */
+    static ByteBuffer withInlineIds(ByteBuffer subscribe) {
+        return subscribe.put(0, SUBSCRIBE_WITH_IDS);
+    }
+
     record SubscribeRequest(
             SubscriptionOptions options,
             boolean needsMessageIds,
@@ -194,9 +203,15 @@ final class RemoteFrame {
     }
 
     /** Encodes the head of a delivery frame. The message's properties and body follow in two separate buffers. */
-    static ByteBuffer deliverHead(long sessionId, long number, Message message, boolean isRedelivered) {
-        ByteBuffer out = allocate(DELIVER, sessionId, 8 + maxMessageHeadBytes(message));
-        return putMessageHead(out.putLong(number), message, isRedelivered).flip();
+    static ByteBuffer deliverHead(
+            long sessionId, long number, @Nullable MessageId id, Message message, boolean isRedelivered) {
+        int bytes = (id == null ? 8 : 24) + maxMessageHeadBytes(message);
+        ByteBuffer out = allocate(id == null ? DELIVER : DELIVER_WITH_ID, sessionId, bytes);
+        out.putLong(number);
+        if (id != null) {
+            out.putLong(id.epoch()).putLong(id.index());
+        }
+        return putMessageHead(out, message, isRedelivered).flip();
     }
 
     /** Encodes {@code number i64, key: text} and the message head. Properties and body follow separately. */

@@ -19,6 +19,7 @@ final class RemoteLeaderSession implements LeaderSession {
     private final long incarnation;
     private final long epoch;
     private final OriginSubscription subscription;
+    private final boolean usesInlineIds;
     private final Consumer<RemoteLeaderSession> onClosed;
 
     /** @param sessionId identifies this session on the link; never reused by this node */
@@ -28,6 +29,7 @@ final class RemoteLeaderSession implements LeaderSession {
             long incarnation,
             long epoch,
             OriginSubscription subscription,
+            boolean usesInlineIds,
             Consumer<RemoteLeaderSession> onClosed) {
         this.link = link;
         this.outbox = link.outbox(subscription.subscriber().executor()).forStream(incarnation);
@@ -35,6 +37,7 @@ final class RemoteLeaderSession implements LeaderSession {
         this.incarnation = incarnation;
         this.epoch = epoch;
         this.subscription = subscription;
+        this.usesInlineIds = usesInlineIds;
         this.onClosed = onClosed;
     }
 
@@ -65,12 +68,13 @@ final class RemoteLeaderSession implements LeaderSession {
 
     @Override
     public void open(@Nullable Claim claim) {
-        send(RemoteFrame.subscribe(
+        ByteBuffer frame = RemoteFrame.subscribe(
                 sessionId,
                 incarnation,
                 epoch,
                 new RemoteFrame.SubscribeRequest(
-                        subscription.options(), subscription.subscriber().needsMessageIds(), claim)));
+                        subscription.options(), subscription.subscriber().needsMessageIds(), claim));
+        send(usesInlineIds ? RemoteFrame.withInlineIds(frame) : frame);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.leveret.node.cluster.origin;
 
 import io.leveret.model.NodeName;
+import io.leveret.node.broker.definitions.Feature;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Subscriber.CancelReason;
 import io.leveret.node.broker.queue.core.DeliveryMemory;
@@ -49,8 +51,10 @@ final class RemoteQueueService implements PeerService, PeerListener {
 
     /** Creates a subscription's session with a remote leader. Called on the subscriber's executor. */
     RemoteLeaderSession createSession(PeerLink link, long incarnation, long epoch, OriginSubscription subscription) {
+        boolean usesIds = subscription.subscriber().needsInlineIds()
+                && context.store.cluster().isEnabled(Feature.MQTT_SESSIONS);
         RemoteLeaderSession session = new RemoteLeaderSession(
-                link, lastSessionId.incrementAndGet(), incarnation, epoch, subscription, this::removeSession);
+                link, lastSessionId.incrementAndGet(), incarnation, epoch, subscription, usesIds, this::removeSession);
         sessions.put(session.sessionId(), session);
         return session;
     }
@@ -86,12 +90,13 @@ final class RemoteQueueService implements PeerService, PeerListener {
                 }
                 link.release(TrafficClass.CLIENT, credit);
             }
-            case RemoteFrame.SUBSCRIBE -> subscribe(link, credit, session, in);
+            case RemoteFrame.SUBSCRIBE -> subscribe(link, credit, session, in, false);
+            case RemoteFrame.SUBSCRIBE_WITH_IDS -> subscribe(link, credit, session, in, true);
             default -> {
                 if (type >= FIRST_LEADER_FRAME_TYPE) {
                     RemoteLeaderSession leaderSession = sessions.get(session);
                     Runnable task = decodeLeaderFrame(leaderSession, type, in);
-                    if (type == RemoteFrame.DELIVER && leaderSession != null) {
+                    if ((type == RemoteFrame.DELIVER || type == RemoteFrame.DELIVER_WITH_ID) && leaderSession != null) {
                         deliver(link, credit, leaderSession.executor(), task);
                     } else {
                         runAndRelease(link, credit, leaderSession == null ? null : leaderSession.executor(), task);
@@ -157,7 +162,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         }
     }
 
-    private void subscribe(PeerLink link, int credit, long session, ByteBuffer in) {
+    private void subscribe(PeerLink link, int credit, long session, ByteBuffer in, boolean needsInlineIds) {
         long incarnation = in.getLong();
         long epoch = in.getLong();
         RemoteFrame.SubscribeRequest request = RemoteFrame.readSubscribeRequest(in);
@@ -175,7 +180,7 @@ final class RemoteQueueService implements PeerService, PeerListener {
         ConsumerKey key = new ConsumerKey(link.number(), session);
         LinkScheduler scheduler = schedulers.computeIfAbsent(
                 link.number(), number -> new LinkScheduler(() -> link.isWritable(TrafficClass.CLIENT)));
-        PeerConsumer consumer = new PeerConsumer(replica, epoch, link, scheduler, session, request);
+        PeerConsumer consumer = new PeerConsumer(replica, epoch, link, scheduler, session, request, needsInlineIds);
         consumers.put(key, consumer);
         runAndRelease(link, credit, replica.executor(), () -> {
             if (!link.isOpen() || !consumer.open(request.claim())) {
@@ -233,10 +238,11 @@ final class RemoteQueueService implements PeerService, PeerListener {
             case RemoteFrame.NOT_LEADER:
                 sessions.remove(session.sessionId());
                 return () -> listener.onNotLeader(session);
-            case RemoteFrame.DELIVER:
+            case RemoteFrame.DELIVER, RemoteFrame.DELIVER_WITH_ID:
                 long number = in.getLong();
+                MessageId id = type == RemoteFrame.DELIVER ? null : new MessageId(in.getLong(), in.getLong());
                 RemoteFrame.DecodedMessage decoded = RemoteFrame.readMessage(in);
-                return () -> listener.onDelivery(session, number, decoded.message(), decoded.isFlagged());
+                return () -> listener.onDelivery(session, number, id, decoded.message(), decoded.isFlagged());
             case RemoteFrame.MESSAGE_ID:
                 long deliveryNumber = in.getLong();
                 long messageEpoch = in.getLong();

@@ -44,9 +44,12 @@ class RemoteFrameTest {
                 .isEqualTo("02" + "0000000000000007" + "0000000000000001" + "0000000000000003" + "02");
         assertThat(hex(RemoteFrame.cancelled(7, CancelReason.LEADER_CHANGED))).isEqualTo("25000000000000000701");
         Message message = new Message("ex", "key", new byte[] {1, 2}, new byte[] {3}, true);
-        assertThat(hex(RemoteFrame.deliverHead(7, 5, message, true)))
+        assertThat(hex(RemoteFrame.deliverHead(7, 5, null, message, true)))
                 .isEqualTo(
                         "24" + "0000000000000007" + "0000000000000005" + "03" + "00026578" + "00036b6579" + "00000002");
+        assertThat(hex(RemoteFrame.deliverHead(7, 5, new MessageId(2, 9), message, true)))
+                .isEqualTo("2b" + "0000000000000007" + "0000000000000005" + "0000000000000002" + "0000000000000009"
+                        + "03" + "00026578" + "00036b6579" + "00000002");
     }
 
     @Test
@@ -63,7 +66,7 @@ class RemoteFrameTest {
     @Test
     void aMessageIsDecodedAsItWasEncoded() {
         Message message = new Message("exch", "ключ", new byte[] {0x10, 0, 2}, "body".getBytes(UTF_8), false);
-        ByteBuffer head = RemoteFrame.deliverHead(9, 4, message, true);
+        ByteBuffer head = RemoteFrame.deliverHead(9, 4, null, message, true);
         ByteBuffer frame = ByteBuffer.allocate(head.remaining() + 7);
         frame.put(head).put(message.header()).put(message.body()).flip();
         ByteBuffer in = rest(frame, RemoteFrame.DELIVER, 9);

@@ -1,6 +1,7 @@
 package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ final class DeliveryBatch implements Runnable {
     /** The epoch, index and requeue count of each message that was added since the first {@link #setNextId}. */
     private @Nullable LongList ids;
 
+    /** The id of each message, or null if the subscriber needs no inline ids. */
+    private @Nullable List<MessageId> inlineIds;
+
     private long bytes;
     /** The number of bytes that are reserved in {@link DeliveryMemory}. */
     long reservedBytes;
@@ -32,7 +36,11 @@ final class DeliveryBatch implements Runnable {
         this.onDelivered = onDelivered;
     }
 
-    void add(long number, Message message, boolean isRedelivered) {
+    void add(long number, @Nullable MessageId inlineId, Message message, boolean isRedelivered) {
+        if (inlineId != null) {
+            inlineIds = inlineIds == null ? new ArrayList<>() : inlineIds;
+            inlineIds.add(inlineId);
+        }
         numbers.add(isRedelivered ? -number : number);
         messages.add(message);
         bytes += message.memoryBytes();
@@ -69,7 +77,7 @@ final class DeliveryBatch implements Runnable {
                 subscriber.onMessageId(
                         Math.abs(number), ids.get(idOffset), ids.get(idOffset + 1), ids.get(idOffset + 2));
             }
-            subscriber.deliver(Math.abs(number), messages.get(i), number < 0);
+            subscriber.deliver(Math.abs(number), inlineIds == null ? null : inlineIds.get(i), messages.get(i), number < 0);
         }
         subscriber.executor().handOver(queueExecutor, () -> onDelivered.accept(this));
     }

@@ -2,6 +2,7 @@ package io.leveret.node.broker.queue.core;
 
 import io.leveret.node.broker.message.IdRangeSetBuilder;
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.SubscriptionOptions;
 import io.leveret.node.runtime.SerialExecutor;
@@ -30,6 +31,7 @@ final class SubscriptionState implements LeaderSubscription {
     private final Subscriber subscriber;
     private final SubscriptionOptions options;
     private final boolean isSameLoop;
+    private final boolean sendsInlineIds;
     private final int priority;
     private final int maxInFlight;
     private final UnsettledDeliveries unsettled = new UnsettledDeliveries();
@@ -94,6 +96,7 @@ final class SubscriptionState implements LeaderSubscription {
         this.maxInFlight = maxInFlight;
         isSameLoop = subscriber.executor().loop() == queueExecutor.loop();
         sendsMessageIds = subscriber.needsMessageIds() && !options.isNoAck();
+        sendsInlineIds = subscriber.needsInlineIds();
         Object requestedPriority = options.arguments().get("x-priority");
         priority = requestedPriority instanceof Number ? ((Number) requestedPriority).intValue() : 0;
     }
@@ -205,11 +208,12 @@ final class SubscriptionState implements LeaderSubscription {
         if (!options.isNoAck()) {
             unsettled.add(lastNumber, epoch, index);
         }
+        MessageId inlineId = sendsInlineIds ? new MessageId(epoch, index) : null;
         if (isSameLoop) {
             if (sendsMessageIds) {
                 subscriber.onMessageId(lastNumber, epoch, index, owner.requeueCount(epoch, index));
             }
-            subscriber.deliver(lastNumber, message, isRedelivered);
+            subscriber.deliver(lastNumber, inlineId, message, isRedelivered);
             return;
         }
         DeliveryBatch currentBatch = batch;
@@ -221,7 +225,7 @@ final class SubscriptionState implements LeaderSubscription {
         if (sendsMessageIds) {
             currentBatch.setNextId(epoch, index, owner.requeueCount(epoch, index));
         }
-        currentBatch.add(lastNumber, message, isRedelivered);
+        currentBatch.add(lastNumber, inlineId, message, isRedelivered);
         inFlight++;
         inFlightBytes += message.memoryBytes();
     }
