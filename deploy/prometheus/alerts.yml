@@ -244,6 +244,17 @@ groups:
             Synchronise the clocks, for example with NTP.
             "leveretctl problems" has the evidence. See docs/operating/monitoring.md#clock-skew.
 
+      - alert: LeveretSettingsDiffer
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="settings_differ"}) > 0
+        for: 15m
+        labels: {severity: warning, problem: settings_differ}
+        annotations:
+          summary: "{{ $labels.job }}: The nodes disagree on a setting"
+          description: >-
+            Give all nodes the same value, and restart those that you change.
+            "leveretctl problems" has the evidence. See docs/reference/mqtt.md#settings-that-all-nodes-share.
+
       - alert: LeveretQueuesLeaderless
         expr: >-
           max by (namespace, job) (leveret_cluster_queues_leaderless) > 0
@@ -522,6 +533,17 @@ groups:
           description: >-
             Resume the deliveries, or pause them again with an end time.
             "leveretctl list_queues name state" names the queues. See docs/operating/troubleshooting.md#messages-are-not-flowing.
+
+      - alert: LeveretMqttFiltersOutdated
+        expr: >-
+          max by (namespace, job, cause) (leveret_problems{kind="mqtt_filters_outdated",cause!="no_majority"}) > 0
+        for: 15m
+        labels: {severity: warning, problem: mqtt_filters_outdated}
+        annotations:
+          summary: "{{ $labels.job }}: {{ $value }} queues have filters from the other topic mapping"
+          description: >-
+            Reconnect the MQTT clients, which updates their bindings.
+            "leveretctl problems" has the evidence. See docs/reference/mqtt.md#changing-the-setting.
 
       - alert: LeveretReplicationLinkDown
         expr: >-

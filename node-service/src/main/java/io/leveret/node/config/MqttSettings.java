@@ -19,13 +19,14 @@ public record MqttSettings(
         @Nullable SocketListeners plain,
         @Nullable WebListeners web,
         boolean mirrorsSessions) {
-    public static final String LITERAL_TOPICS = "LEVERET_MQTT_LITERAL_TOPICS";
-
     private static final String PREFIX = "LEVERET_MQTT";
     private static final String WEB_PREFIX = "LEVERET_WEB_MQTT";
     private static final String ALLOW_ANONYMOUS = "LEVERET_MQTT_ALLOW_ANONYMOUS";
     private static final String SESSION_EXPIRY = "LEVERET_MQTT_MAX_SESSION_EXPIRY_SECONDS";
     private static final String QUEUE_TYPE = "LEVERET_MQTT_DURABLE_QUEUE_TYPE";
+    private static final String EXCHANGE = "LEVERET_MQTT_EXCHANGE";
+    private static final String SPARKPLUG = "LEVERET_MQTT_SPARKPLUG";
+    private static final String LITERAL_TOPICS = "LEVERET_MQTT_LITERAL_TOPICS";
     private static final int MAX_SHORT = 0xffff;
     /** A CONNECT is buffered before the login, without a memory reservation. */
     private static final int MAX_CONNECT_BYTES = 1 << 20;
@@ -52,6 +53,19 @@ public record MqttSettings(
         return settings == null ? TopicMapping.DISABLED : settings.config.topics();
     }
 
+    /** Returns the values, by variable, that must be equal on all nodes that serve MQTT. */
+    public Map<String, String> sharedSettings() {
+        return Map.of(
+                EXCHANGE,
+                config.exchange(),
+                SPARKPLUG,
+                String.valueOf(config.topics().isSparkplug()),
+                LITERAL_TOPICS,
+                String.valueOf(config.topics().isLiteral()),
+                SessionMirroringRules.SETTING,
+                String.valueOf(mirrorsSessions));
+    }
+
     /** Returns the startup warning of a node that accepts MQTT clients without credentials. */
     public Optional<String> anonymousWarning() {
         return Optional.ofNullable(config.anonymousLogin())
@@ -75,9 +89,9 @@ public record MqttSettings(
     }
 
     private static MqttConfig readConfig(EnvironmentSettings env) {
-        String exchange = env.string("LEVERET_MQTT_EXCHANGE", "amq.topic");
+        String exchange = env.string(EXCHANGE, "amq.topic");
         if (!ShortString.fits(exchange)) {
-            throw new ConfigException("LEVERET_MQTT_EXCHANGE: the name is longer than 255 bytes");
+            throw new ConfigException(EXCHANGE + ": the name is longer than 255 bytes");
         }
         String queueType = env.string(QUEUE_TYPE, "classic");
         if (!queueType.equals("classic") && !queueType.equals("quorum")) {
@@ -91,7 +105,7 @@ public record MqttSettings(
                 allowsAnonymous ? new Passcode(user, env.string("LEVERET_MQTT_DEFAULT_PASS", "guest")) : null,
                 env.flag("LEVERET_MQTT_CERT_LOGIN"),
                 env.string("LEVERET_MQTT_VHOST", "/"),
-                new TopicMapping(true, exchange, env.flag("LEVERET_MQTT_SPARKPLUG"), env.flag(LITERAL_TOPICS)),
+                new TopicMapping(true, exchange, env.flag(SPARKPLUG), env.flag(LITERAL_TOPICS)),
                 "infinity".equals(env.optional(SESSION_EXPIRY))
                         ? MqttConfig.NEVER_EXPIRES
                         : capped(env, SESSION_EXPIRY, 86_400, 0, MqttConfig.NEVER_EXPIRES),

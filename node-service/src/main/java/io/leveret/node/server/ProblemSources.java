@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.problem.ProblemKind;
 import io.leveret.node.cluster.replication.leader.ReplicationStatus;
+import io.leveret.node.config.MqttSettings;
 import io.leveret.node.config.TlsSettings;
 import io.leveret.node.control.problems.AlarmProblems;
 import io.leveret.node.control.problems.AuthBackendProblems;
@@ -11,6 +12,7 @@ import io.leveret.node.control.problems.BacklogProblems;
 import io.leveret.node.control.problems.BridgeProblems;
 import io.leveret.node.control.problems.CertificateProblems;
 import io.leveret.node.control.problems.DiscardProblems;
+import io.leveret.node.control.problems.MqttFilterProblems;
 import io.leveret.node.control.problems.PassiveProblems;
 import io.leveret.node.control.problems.ProblemCollector;
 import io.leveret.node.control.problems.RemovalProblems;
@@ -33,6 +35,11 @@ final class ProblemSources {
         addNodeSources(broker, problems);
         addFlowSources(broker, problems);
         problems.addClusterWide(removals(broker));
+        MqttSettings mqtt = broker.deps.config().mqtt();
+        if (mqtt != null && !broker.deps.config().isWitness()) {
+            mqtt.sharedSettings().forEach(problems::addSharedSetting);
+            problems.addClusterWide(new MqttFilterProblems(mqtt.config().topics(), broker.deps.store()::image));
+        }
     }
 
     private static void addNodeSources(BrokerComponents broker, ProblemCollector problems) {

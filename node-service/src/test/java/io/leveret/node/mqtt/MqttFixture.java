@@ -50,6 +50,7 @@ abstract class MqttFixture {
     final MemberAddress address =
             new MemberAddress(new NodeName("a"), "127.0.0.1", ports.next(), ports.next(), ports.next(), ports.next());
     private final List<AutoCloseable> clients = new ArrayList<>();
+    private final Map<String, String> env = new HashMap<>();
     private NodeServer node;
     private int testCount;
     String vhost;
@@ -58,7 +59,7 @@ abstract class MqttFixture {
 
     @BeforeAll
     void startNode(@TempDir Path directory) throws Exception {
-        Map<String, String> env = new HashMap<>(settings(directory));
+        env.putAll(settings(directory));
         env.putAll(Map.of(
                 "LEVERET_SECRET",
                 ControlFixture.SECRET,
@@ -83,6 +84,14 @@ abstract class MqttFixture {
                 "" + stompPort));
         env.putIfAbsent("LEVERET_METRICS_PORT", "none");
         env.putIfAbsent("LEVERET_EVENT_LOOPS", "3");
+        node = new NodeServer(NodeConfig.fromEnvironment(env));
+        node.boot();
+    }
+
+    /** Stops the node gracefully, and starts it with the same data and these further settings. */
+    void restartNode(Map<String, String> changes) {
+        node.close();
+        env.putAll(changes);
         node = new NodeServer(NodeConfig.fromEnvironment(env));
         node.boot();
     }

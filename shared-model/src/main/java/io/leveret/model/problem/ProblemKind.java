@@ -93,6 +93,12 @@ public enum ProblemKind {
             .nextStep("Synchronise the clocks, for example with NTP.")
             .manual("docs/operating/monitoring.md#clock-skew")
             .alert("LeveretClockSkew", ofMinutes(5))),
+    SETTINGS_DIFFER(define(WARNING, CLUSTER)
+            .title("The nodes disagree on a setting")
+            .nextStep("Give all nodes the same value, and restart those that you change.")
+            .manual("docs/reference/mqtt.md#settings-that-all-nodes-share")
+            .visibleTo(Tag.MONITORING)
+            .alert("LeveretSettingsDiffer", ofMinutes(15))),
 
     // The safety of queues
     QUEUE_DOWN(define(CRITICAL, QUEUE)
@@ -218,6 +224,13 @@ public enum ProblemKind {
             .manual("docs/operating/troubleshooting.md#messages-are-not-flowing")
             .silencedAs(DiagnosisKind.PAUSED)
             .alert("LeveretQueuesPaused", ofMinutes(60))),
+    MQTT_FILTERS_OUTDATED(define(WARNING, QUEUE)
+            .title(
+                    "Queue {name} has a filter from the other topic mapping",
+                    "{count} queues have filters from the other topic mapping")
+            .nextStep("Reconnect the MQTT clients, which updates their bindings.")
+            .manual("docs/reference/mqtt.md#changing-the-setting")
+            .alert("LeveretMqttFiltersOutdated", ofMinutes(15))),
 
     // Bridges and passive clusters
     PASSIVE_LINK_DOWN(define(CRITICAL, VHOST)

@@ -17,7 +17,9 @@ import io.leveret.node.runtime.FaultIsolation;
 import io.leveret.node.runtime.NodeClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -41,6 +43,7 @@ public final class ProblemCollector {
     private final NodeStateReader stateReader;
     private final List<ProblemSource> localSources = new CopyOnWriteArrayList<>();
     private final List<ProblemSource> clusterSources = new CopyOnWriteArrayList<>();
+    private final Map<String, String> sharedSettings = new ConcurrentHashMap<>();
     private final CoalescingCache<ProblemQuery, NodeFindings> localCache;
     private final CoalescingCache<ProblemQuery, Collected> clusterCache;
     private final ConditionLog sourceFailures = new ConditionLog(LoggerFactory.getLogger(ProblemCollector.class));
@@ -65,6 +68,11 @@ public final class ProblemCollector {
     /** Adds a source of what every node knows. A list uses only that of the node that responds. */
     public void addClusterWide(ProblemSource source) {
         clusterSources.add(source);
+    }
+
+    /** Adds this node's value of a setting that must be equal on all nodes that have it. */
+    public void addSharedSetting(String name, String value) {
+        sharedSettings.put(name, value);
     }
 
     /** Returns the cluster's problems. Blocks for up to a few seconds, so it must not run on an event loop. */
@@ -116,6 +124,7 @@ public final class ProblemCollector {
         });
 
         List<Finding> findings = new ArrayList<>(NodeProblems.find(states, cluster.clockOffsets()));
+        findings.addAll(SettingProblems.find(responses.findings()));
         // While only this node is paused, its metadata says nothing about the queues that the others serve.
         boolean isOutdated = states.hasMajority() && !cluster.store().hasMajority();
         if (!isOutdated) {
@@ -144,7 +153,8 @@ public final class ProblemCollector {
         boolean hasFindings = addFindings(localSources, findings);
         boolean hasReports = runIsolated(() -> reports.addAll(LeaderReport.collect(cluster, leaders)));
         reports.removeIf(report -> !scope.includesVhost(report.vhost()));
-        return new NodeFindings(hasFindings && hasReports, FindingGroup.of(findings, scope), reports);
+        return new NodeFindings(
+                hasFindings && hasReports, FindingGroup.of(findings, scope), reports, Map.copyOf(sharedSettings));
     }
 
     /** Returns false if a source has failed. The findings of the others are still added. */
