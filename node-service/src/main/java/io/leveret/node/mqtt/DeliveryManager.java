@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.channel.ChannelConsumers;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The consumers are held while retained messages are due, so that none follows a newer message of its topic, and while the client's receive maximum is reached. Neither suspends the channel, which could keep the client's acknowledgements unread.
  */
-final class DeliveryManager {
+final class DeliveryManager implements RetainedSender.Host {
     /** The prefetch of a QoS 0 queue whose messages the node settles as it writes them. */
     private static final int QOS_0_PREFETCH = 256;
 
@@ -67,7 +68,20 @@ final class DeliveryManager {
         }
 
         @Override
+        public void onDeliveryDue(@Nullable MessageId id) {
+            if (sharedKey == null && retained.onDeliveryDue(qos, id)) {
+                updateHold();
+            }
+        }
+
+        @Override
         public void write(long tag, @Nullable MessageId id, boolean isRedelivered, Message message) {
+            if (sharedKey == null && retained.absorb(qos, id, message)) {
+                if (!isNoAck) {
+                    consumers.settle(tag, false, Settlement.ACK);
+                }
+                return;
+            }
             List<TopicSubscription> matches = sharedKey == null
                     ? subscriptions.match(message.routingKey(), qos)
                     : List.of(requireNonNull(subscriptions.get(sharedKey)));
@@ -86,7 +100,8 @@ final class DeliveryManager {
         }
 
         void updateHold() {
-            boolean mustHold = isPaused || retained.isHolding() || (qos > 0 && freeSlots() == 0);
+            boolean awaitsRetained = sharedKey == null ? retained.isHolding(qos) : retained.isSending();
+            boolean mustHold = isPaused || awaitsRetained || (qos > 0 && freeSlots() == 0);
             if (mustHold != isHeld) {
                 isHeld = mustHold;
                 consumers.setHeld(queue, mustHold);
@@ -105,7 +120,7 @@ final class DeliveryManager {
         this.subscriptions = subscriptions;
         this.settleTimeoutMillis = settleTimeoutMillis;
         writer = new PublishWriter(session, consumers, out);
-        retained = new RetainedSender(session, writer, this::advance);
+        retained = new RetainedSender(session, subscriptions, writer, this);
     }
 
     RetainedSender retained() {
@@ -144,6 +159,11 @@ final class DeliveryManager {
                 });
     }
 
+    @Override
+    public boolean isConsuming(int qos) {
+        return active.stream().anyMatch(consumer -> consumer.sharedKey == null && consumer.qos == qos);
+    }
+
     /** Returns the writer of the consumer that is being opened. */
     ChannelContext.DeliveryWriter openingWriter() {
         return requireNonNull(opening);
@@ -173,11 +193,12 @@ final class DeliveryManager {
     }
 
     /** Sends whatever the socket and the receive maximum allow. */
-    void advance() {
+    @Override
+    public void advance() {
         if (session.isOpen()) {
             updateHolds();
             if (!isPaused) {
-                retained.advance(freeSlots());
+                retained.advance();
             }
         }
     }
@@ -188,7 +209,8 @@ final class DeliveryManager {
         }
     }
 
-    private int freeSlots() {
+    @Override
+    public int freeSlots() {
         return session.options().receiveMaximum() - writer.inFlightCount();
     }
 

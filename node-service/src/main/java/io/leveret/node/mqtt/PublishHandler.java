@@ -11,11 +11,13 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +36,7 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
     // A pending publish is its packet id, which is 0 for QoS 0, with these flags.
     private static final int QOS_2 = 1 << 16;
     private static final int UNROUTED = 1 << 17;
+    private static final int RETAINED = 1 << 20;
 
     private final SessionContext session;
     private final ChannelPublisher publisher;
@@ -47,6 +50,9 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
 
     /** Null until the first QoS 2 packet. */
     private @Nullable ReceiptTracker receipts;
+
+    /** The callbacks for the pending retained publishes, in order. Null until the first one. */
+    private @Nullable ArrayDeque<Runnable> retainedRoutings;
 
     private @Nullable CompletableFuture<Void> drained;
     private boolean hasLoggedRefusal;
@@ -115,8 +121,13 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
         if (isQos2) {
             unreleased.set(packetId);
         }
-        results.add(
-                packetId | (isQos2 ? QOS_2 : 0) | (routed.destinationCount() == 0 ? UNROUTED : 0), progress != null);
+        int pending = packetId | (isQos2 ? QOS_2 : 0) | (routed.destinationCount() == 0 ? UNROUTED : 0);
+        if (flags.isRetain() && routed.destinationCount() > 0) {
+            retainedRoutings = Objects.requireNonNullElseGet(retainedRoutings, () -> new ArrayDeque<>(1));
+            retainedRoutings.add(session.ownership().trackRouting());
+            pending |= RETAINED;
+        }
+        results.add(pending, progress != null);
         if (progress != null) {
             receipts().add(packetId, progress);
         }
@@ -244,6 +255,9 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
 
     @Override
     public void onResult(int pending, boolean isConfirmed) {
+        if ((pending & RETAINED) != 0) {
+            Objects.requireNonNull(retainedRoutings).remove().run();
+        }
         int packetId = pending & ConnectOptions.MAX_PACKET_ID;
         if (!isConfirmed && (pending & QOS_2) != 0) {
             unreleased.clear(packetId);

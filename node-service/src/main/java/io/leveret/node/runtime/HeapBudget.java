@@ -13,6 +13,11 @@ public enum HeapBudget {
     CLIENTS(1, 2),
     /** The topics of retained MQTT messages, which count towards {@link #OBJECTS}. */
     RETAINED_TOPICS(1, 8),
+    /**
+     * Half is for the superseded values that snapshots of retained messages keep, and half for the newer ones that
+     * their readers keep. Counts towards {@link #OBJECTS}.
+     */
+    RETAINED_SNAPSHOTS(1, 16),
     /** The cluster's connected MQTT clients and pending wills, which count towards {@link #OBJECTS}. */
     CLIENT_IDS(1, 16),
     /** State kept per publisher and queue. Shrinks as {@link #OBJECTS} fills up: see {@link #publisherStateLimit}. */

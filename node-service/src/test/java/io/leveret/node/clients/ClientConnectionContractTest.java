@@ -24,6 +24,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.RetainedPage;
+import io.leveret.node.broker.mqtt.RetainedReader;
 import io.leveret.node.broker.mqtt.SessionState;
 import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.clients.websocket.Framing;
@@ -600,8 +601,17 @@ class ClientConnectionContractTest {
         }
 
         @Override
-        public CompletionStage<RetainedPage> readRetained(
-                String bindingKey, String after, int maxCount, boolean awaitsPublishes) {
+        public Runnable trackRouting() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public CompletionStage<RetainedPage> readRetained(String bindingKey, String after, int maxCount) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public RetainedReader newRetainedReader() {
             throw new UnsupportedOperationException();
         }
 

@@ -20,6 +20,7 @@ class HeapBudgetTest {
             HeapBudget.DEFINITIONS,
             HeapBudget.CLIENTS,
             HeapBudget.RETAINED_TOPICS,
+            HeapBudget.RETAINED_SNAPSHOTS,
             HeapBudget.CLIENT_IDS,
             HeapBudget.OBJECTS,
             HeapBudget.MESSAGES,

@@ -23,13 +23,19 @@ public interface ClientSession {
     CompletionStage<Boolean> retain(Message message);
 
     /**
-     * Reads the retained messages that match a topic binding key, in key order.  The caller must write a page to its socket immediately, which bounds memory. Waits through a failover, and fails with a {@code BrokerException} if the store stays unavailable.
+     * Makes {@link RetainedReader#awaitRouting} wait for a retained message. Call it together with {@link #retain}, and
+     * run the result once, when the message's queues have responded.
+     */
+    Runnable trackRouting();
+
+    RetainedReader newRetainedReader();
+
+    /**
+     * Reads a page of the current retained messages that match a topic binding key, like {@link RetainedReader#read}.
      *
      * @param after {@link RetainedPage#next} of the previous page, or null for the first
-     * @param awaitsPublishes must be set for the first read after a binding has taken effect, so that a concurrent publish is routed by it, or read here, or both
      */
-    CompletionStage<RetainedPage> readRetained(
-            String bindingKey, @Nullable String after, int maxCount, boolean awaitsPublishes);
+    CompletionStage<RetainedPage> readRetained(String bindingKey, @Nullable String after, int maxCount);
 
     /**
      * Releases the client id. Idempotent. Call it when the connection's consumers are closed and its publishes have their results, so that neither the will nor the next owner overtakes them.

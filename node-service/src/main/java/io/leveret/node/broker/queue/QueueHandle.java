@@ -81,6 +81,16 @@ public interface QueueHandle {
      */
     CompletionStage<QueueDemand> demand(@Nullable Runnable onConsumersGone);
 
+    /**
+     * Returns the queue's position, after the deliveries that its leader has sent to this node so far. Requires the
+     * feature flag {@code mqtt_sessions}.
+     *
+     * @param after see {@link QueuePosition#next}
+     */
+    default CompletionStage<QueuePosition> position(MessageId after) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
+
     /** Removes the ready and retrying messages, and returns their number. */
     CompletionStage<Long> purge();
 

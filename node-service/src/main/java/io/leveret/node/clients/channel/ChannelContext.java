@@ -52,6 +52,12 @@ public interface ChannelContext {
             return false;
         }
 
+        /**
+         * Called at least once before each delivery, so that the writer can {@linkplain ChannelConsumers#setHeld hold}
+         * the consumer before it.
+         */
+        default void onDeliveryDue(@Nullable MessageId id) {}
+
         /** Whether the consumer starts {@linkplain ChannelConsumers#setHeld held}. */
         default boolean isInitiallyHeld() {
             return false;

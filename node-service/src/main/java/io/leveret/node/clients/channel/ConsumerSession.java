@@ -141,7 +141,7 @@ final class ConsumerSession extends DeliverySession {
             return;
         } else if (isReturning && subscription != null) {
             subscription.returnUndelivered(number);
-        } else if (!isActive || isHeld || subscription == null) {
+        } else if (!isActive || subscription == null || checkHeld(id)) {
             buffered.add(new BufferedDelivery(number, id, message, isRedelivered));
             returnExcess();
         } else if (isCancelled) {
@@ -184,11 +184,19 @@ final class ConsumerSession extends DeliverySession {
         deliverBuffered();
     }
 
+    /** Offers the writer to hold the consumer before a delivery, and returns whether it is held. */
+    private boolean checkHeld(@Nullable MessageId id) {
+        if (!isHeld && !isCancelled) {
+            writer.onDeliveryDue(id);
+        }
+        return isHeld;
+    }
+
     private void deliverBuffered() {
         if (!isActive || isHeld) {
             return;
         }
-        while (!isHeld && !buffered.isEmpty()) {
+        while (!buffered.isEmpty() && !checkHeld(buffered.element().id)) {
             BufferedDelivery delivery = buffered.remove();
             deliver(delivery.number, delivery.id, delivery.message, delivery.isRedelivered);
         }

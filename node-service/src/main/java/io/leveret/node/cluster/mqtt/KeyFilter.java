@@ -1,5 +1,7 @@
 package io.leveret.node.cluster.mqtt;
 
+import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Matches sorted routing keys against a binding key whose {@code #}, if any, is its last word. Immutable. */
@@ -8,14 +10,28 @@ final class KeyFilter {
     private static final char AFTER_DOT = '.' + 1;
 
     private final String[] words;
+    /** The words before the first wildcard, with which every match starts. */
+    private final String prefix;
+
+    private final boolean hasWildcard;
 
     KeyFilter(String bindingKey) {
         words = bindingKey.split("\\.", -1);
+        List<String> literals = Arrays.stream(words)
+                .takeWhile(word -> !word.equals("*") && !word.equals("#"))
+                .toList();
+        prefix = String.join(".", literals);
+        hasWildcard = literals.size() < words.length;
     }
 
     /** Returns the key itself if it matches. Otherwise returns a higher one up to which none matches, or null for no more. */
     @Nullable
     String seek(String key) {
+        if (key.compareTo(prefix) < 0) {
+            return prefix;
+        } else if (hasWildcard ? !key.startsWith(prefix) : !key.equals(prefix)) {
+            return null;
+        }
         int start = 0;
         for (String word : words) {
             if (word.equals("#")) {

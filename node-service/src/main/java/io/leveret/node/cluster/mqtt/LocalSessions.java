@@ -9,6 +9,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.RetainedPage;
+import io.leveret.node.broker.mqtt.RetainedReader;
 import io.leveret.node.broker.mqtt.SessionRecord;
 import io.leveret.node.broker.mqtt.SessionRecord.Owner;
 import io.leveret.node.broker.mqtt.SessionState;
@@ -200,11 +201,20 @@ final class LocalSessions {
         }
 
         @Override
-        public CompletionStage<RetainedPage> readRetained(
-                String bindingKey, @Nullable String after, int maxCount, boolean awaitsPublishes) {
+        public Runnable trackRouting() {
+            return retained.trackRouting();
+        }
+
+        @Override
+        public RetainedReader newRetainedReader() {
+            return new SnapshotReader(context, retained, vhost, executor);
+        }
+
+        @Override
+        public CompletionStage<RetainedPage> readRetained(String bindingKey, @Nullable String after, int maxCount) {
             MqttRequest.Read request = new MqttRequest.Read(
                     vhost, bindingKey, after, maxCount, Integer.MAX_VALUE, RetainedClient.PAGE_BYTES);
-            return awaitsPublishes ? retained.readAfterPublishes(request, executor) : retained.read(request, executor);
+            return retained.read(request, executor);
         }
 
         @Override

@@ -3,8 +3,12 @@ package io.leveret.node.cluster.mqtt;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.mqtt.RetainedReader.Range;
 import io.leveret.node.broker.mqtt.SessionRecord;
 import io.leveret.node.broker.mqtt.SessionRecord.Owner;
+import io.leveret.node.cluster.replication.leader.KeySnapshots;
+import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The requests of the MQTT peer service. All are idempotent. docs/internals/formats.md has them, with their responses. */
@@ -14,6 +18,9 @@ sealed interface MqttRequest {
     int EVICT = 3;
     int READ = 4;
     int FLUSH = 5;
+    int READ_SNAPSHOT = 10;
+    int CLOSE_SNAPSHOT = 11;
+    int FLUSH_ROUTING = 12;
 
     void write(RecordWriter out);
 
@@ -50,11 +57,21 @@ sealed interface MqttRequest {
         }
     }
 
+    /** A read of retained messages, whose response may ask for a larger page. */
+    sealed interface PageRequest extends MqttRequest {
+        VhostName vhost();
+
+        int maxBytes();
+
+        PageRequest withMaxBytes(int bytes);
+    }
+
     /** Reads a page of retained messages that fits into {@code maxBytes}, with their bodies cut at {@code maxBodyBytes}. */
     record Read(
             VhostName vhost, String bindingKey, @Nullable String after, int maxCount, int maxBodyBytes, int maxBytes)
-            implements MqttRequest {
-        Read withMaxBytes(int bytes) {
+            implements PageRequest {
+        @Override
+        public Read withMaxBytes(int bytes) {
             return new Read(vhost, bindingKey, after, maxCount, maxBodyBytes, bytes);
         }
 
@@ -78,6 +95,46 @@ sealed interface MqttRequest {
         }
     }
 
+    /** Reads a page of each range from a snapshot of the retained messages. Opens one if {@code snapshot} is null. */
+    record ReadSnapshot(
+            VhostName vhost, KeySnapshots.@Nullable Id snapshot, List<Range> ranges, int maxCount, int maxBytes)
+            implements PageRequest {
+        @Override
+        public ReadSnapshot withMaxBytes(int bytes) {
+            return new ReadSnapshot(vhost, snapshot, ranges, maxCount, bytes);
+        }
+
+        @Override
+        public void write(RecordWriter out) {
+            out.putByte(READ_SNAPSHOT);
+            out.putText(vhost.value());
+            RetainedCodec.writeSnapshot(out, snapshot);
+            out.putList(ranges, (ignored, range) -> {
+                out.putText(range.bindingKey());
+                out.putText(range.after());
+            });
+            out.putVarint(maxCount);
+            out.putVarint(maxBytes);
+        }
+    }
+
+    record CloseSnapshot(VhostName vhost, KeySnapshots.Id snapshot) implements MqttRequest {
+        @Override
+        public void write(RecordWriter out) {
+            out.putByte(CLOSE_SNAPSHOT);
+            out.putText(vhost.value());
+            RetainedCodec.writeSnapshot(out, snapshot);
+        }
+    }
+
+    /** Waits until the retained messages that a node has routed so far have reached their subscribers' queues. */
+    record FlushRouting() implements MqttRequest {
+        @Override
+        public void write(RecordWriter out) {
+            out.putByte(FLUSH_ROUTING);
+        }
+    }
+
     static MqttRequest read(RecordReader in) {
         int type = in.getByte();
         return switch (type) {
@@ -94,6 +151,16 @@ sealed interface MqttRequest {
                         in.getInt(),
                         in.getInt());
             case FLUSH -> new Flush();
+            case READ_SNAPSHOT ->
+                new ReadSnapshot(
+                        new VhostName(in.getText()),
+                        RetainedCodec.readSnapshot(in),
+                        in.getList(range -> new Range(range.getText(), range.getText())),
+                        in.getInt(),
+                        in.getInt());
+            case CLOSE_SNAPSHOT ->
+                new CloseSnapshot(new VhostName(in.getText()), Objects.requireNonNull(RetainedCodec.readSnapshot(in)));
+            case FLUSH_ROUTING -> new FlushRouting();
             default -> throw new IllegalArgumentException("unknown MQTT request " + type);
         };
     }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class MqttService implements SessionStore, RetainedStore {
     private final MqttContext context;
     private final PublishBarrier barrier;
+    private final PublishBarrier routingBarrier;
     private final RetainedClient retained;
     private final LeaderDispatcher leaders;
     private final LocalSessions sessions;
@@ -38,8 +39,9 @@ public final class MqttService implements SessionStore, RetainedStore {
     public MqttService(MqttContext context, PeerTransport transport) {
         this.context = context;
         RequestSender sender = new RequestSender(context, transport, this::handle);
-        barrier = new PublishBarrier(context, sender);
-        retained = new RetainedClient(context, sender, barrier);
+        barrier = new PublishBarrier(context, sender, new MqttRequest.Flush());
+        routingBarrier = new PublishBarrier(context, sender, new MqttRequest.FlushRouting());
+        retained = new RetainedClient(context, sender, barrier, routingBarrier);
         leaders = new LeaderDispatcher(context, sender, barrier);
         sessions = new LocalSessions(context, sender, retained);
         context.store().addListener(this::onMetadataChanged);
@@ -84,6 +86,16 @@ public final class MqttService implements SessionStore, RetainedStore {
             return sessions.evict(evict.owner()).thenApply(closure -> RequestSender.encode(closure::write));
         } else if (request instanceof MqttRequest.Read read) {
             return leaders.onQueue(MqttQueues.retained(read.vhost()), queue -> RetainedScanner.read(queue, read));
+        } else if (request instanceof MqttRequest.ReadSnapshot read) {
+            return leaders.onQueue(MqttQueues.retained(read.vhost()), queue -> RetainedScanner.read(queue, read));
+        } else if (request instanceof MqttRequest.CloseSnapshot close) {
+            return leaders.onQueue(MqttQueues.retained(close.vhost()), queue -> {
+                queue.snapshots().close(close.snapshot());
+                return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
+            });
+        } else if (request instanceof MqttRequest.FlushRouting) {
+            // The other barrier covers the wills, which it tracks until all their targets have responded.
+            return routingBarrier.flush().thenCombine(barrier.flush(), (routed, stored) -> ByteBuffer.allocate(0));
         }
         return barrier.flush().thenApply(ignored -> ByteBuffer.allocate(0));
     }

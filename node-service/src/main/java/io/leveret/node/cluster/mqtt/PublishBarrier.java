@@ -9,13 +9,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits until the retained messages that any node has routed are stored. Otherwise a new subscriber could miss one that was routed before its binding, and stored after its read. A node that does not respond is skipped: it has not acknowledged those messages, and waiting for it would stop all subscriptions.
+ * Waits for the retained publishes that any node has routed. One barrier waits until they are stored, or a new
+ * subscriber could miss one that was routed before its binding. Another waits until their subscribers' queues have
+ * them, or one that it has read could follow as a live message. A node that does not respond is skipped: it has not
+ * acknowledged those messages, and waiting for it would stop all subscriptions.
  *
  * <p>One round of requests is in flight at a time, and all later callers share the next. Thread-safe.
  */
 final class PublishBarrier {
     private final MqttContext context;
     private final RequestSender sender;
+    private final MqttRequest flushRequest;
     private final SerialExecutor executor;
 
     /** Guarded by this. */
@@ -38,7 +42,8 @@ final class PublishBarrier {
         }
     }
 
-    PublishBarrier(MqttContext context, RequestSender sender) {
+    PublishBarrier(MqttContext context, RequestSender sender, MqttRequest flushRequest) {
+        this.flushRequest = flushRequest;
         this.context = context;
         this.sender = sender;
         this.executor = context.loops().all().get(0);
@@ -60,7 +65,12 @@ final class PublishBarrier {
 
     private synchronized CompletableFuture<?> seal() {
         generation.run();
-        earlierGenerations = CompletableFuture.allOf(earlierGenerations, generation.done);
+        CompletableFuture<Void> done = generation.done;
+        if (flushRequest instanceof MqttRequest.FlushRouting && !done.isDone()) {
+            // Its requester has given up by then, and one stalled queue must not delay every later subscription.
+            executor.execute(() -> executor.schedule(() -> done.complete(null), RequestSender.TIMEOUT_NANOS));
+        }
+        earlierGenerations = CompletableFuture.allOf(earlierGenerations, done);
         generation = new Generation();
         return earlierGenerations;
     }
@@ -87,7 +97,7 @@ final class PublishBarrier {
         nextRound = null;
         CompletableFuture.allOf(context.store().cluster().nodes().values().stream()
                         .filter(ClusterNode::canHoldQueues)
-                        .map(node -> sender.send(node.name(), new MqttRequest.Flush(), executor)
+                        .map(node -> sender.send(node.name(), flushRequest, executor)
                                 .toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .thenRun(() -> {

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Reads and writes retained messages, wherever their leader is. Stages complete on the caller's executor. A read reserves its response in the {@link MessagePool}. Thread-safe.
@@ -33,18 +34,22 @@ final class RetainedClient {
     /** More than the pool grants without a check, which would add up for thousands of subscribers. */
     static final int PAGE_BYTES = MessagePool.SMALL_BYTES + 1;
 
+    static final RetainedPage EMPTY_PAGE = new RetainedPage(List.of(), null);
+
     private static final long READ_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final MqttContext context;
     private final RequestSender sender;
     private final PublishBarrier barrier;
+    private final PublishBarrier routingBarrier;
     /** One per event loop, because the queue keeps replicated state for each publisher. */
     private final Map<SerialExecutor, ConfirmAggregator> publishers = new ConcurrentHashMap<>();
 
-    RetainedClient(MqttContext context, RequestSender sender, PublishBarrier barrier) {
+    RetainedClient(MqttContext context, RequestSender sender, PublishBarrier barrier, PublishBarrier routingBarrier) {
         this.context = context;
         this.sender = sender;
         this.barrier = barrier;
+        this.routingBarrier = routingBarrier;
     }
 
     /** @param epoch the publisher's connection epoch, or empty for an operator */
@@ -71,38 +76,55 @@ final class RetainedClient {
         return result;
     }
 
+    /** Registers a retained message that is being routed. Run the result once, when its queues have responded. */
+    Runnable trackRouting() {
+        return routingBarrier.track();
+    }
+
+    CompletionStage<Void> awaitStored() {
+        return barrier.await();
+    }
+
+    CompletionStage<Void> awaitRouted() {
+        return routingBarrier.await();
+    }
+
     CompletionStage<RetainedPage> read(MqttRequest.Read request, SerialExecutor executor) {
-        PendingRead read = new PendingRead(request, executor);
+        return read(request, RetainedCodec::readPage, EMPTY_PAGE, executor);
+    }
+
+    /** @param empty the result if the vhost has no retained queue */
+    <T> CompletionStage<T> read(
+            MqttRequest.PageRequest request, Function<RecordReader, T> decoder, T empty, SerialExecutor executor) {
+        PendingRead<T> read = new PendingRead<>(request, decoder, empty, executor);
         executor.execute(read::reserve);
         return read.result;
     }
 
-    /** Like {@link #read}, but first waits for the messages that are still on their way to the queue. */
-    CompletionStage<RetainedPage> readAfterPublishes(MqttRequest.Read request, SerialExecutor executor) {
-
-        // In a failover the barrier gives up, and the read may overtake the resends.
-        long epoch = leaderEpoch(request.vhost());
-        return barrier.await()
-                .thenComposeAsync(ignored -> read(request, executor), executor)
-                .thenCompose(page -> leaderEpoch(request.vhost()) == epoch
-                        ? CompletableFuture.completedFuture(page)
-                        : readAfterPublishes(request, executor));
+    /** Is not retried, because a snapshot also ends with its lease, or its leader. */
+    void closeSnapshot(MqttRequest.CloseSnapshot request, SerialExecutor executor) {
+        sender.sendToLeader(MqttQueues.retained(request.vhost()), request, executor);
     }
 
-    private long leaderEpoch(VhostName vhost) {
+    long leaderEpoch(VhostName vhost) {
         QueuePlacement placement = context.store().cluster().placement(MqttQueues.retained(vhost));
         return placement == null ? 0 : placement.epoch();
     }
 
-    private final class PendingRead {
-        final CompletableFuture<RetainedPage> result = new CompletableFuture<>();
+    private final class PendingRead<T> {
+        final CompletableFuture<T> result = new CompletableFuture<>();
+        private final Function<RecordReader, T> decoder;
+        private final T empty;
         private final SerialExecutor executor;
         private final QueueName queue;
-        private MqttRequest.Read request;
+        private MqttRequest.PageRequest request;
         private long failures;
         private long firstFailureNanos;
 
-        PendingRead(MqttRequest.Read request, SerialExecutor executor) {
+        PendingRead(
+                MqttRequest.PageRequest request, Function<RecordReader, T> decoder, T empty, SerialExecutor executor) {
+            this.decoder = decoder;
+            this.empty = empty;
             this.request = request;
             this.executor = executor;
             this.queue = MqttQueues.retained(request.vhost());
@@ -131,7 +153,7 @@ final class RetainedClient {
             RecordReader in = RecordReader.of(success.payload());
             int requiredBytes = in.getInt();
             if (requiredBytes == 0) {
-                result.complete(RetainedScanner.decodePage(in));
+                result.complete(decoder.apply(in));
             } else {
                 request = request.withMaxBytes(requiredBytes);
                 executor.execute(this::reserve);
@@ -143,7 +165,7 @@ final class RetainedClient {
             firstFailureNanos = failures == 0 ? now : firstFailureNanos;
             DefinitionsImage image = context.store().currentImage();
             if (image != null && image.queue(queue) == null) {
-                result.complete(new RetainedPage(List.of(), null));
+                result.complete(empty);
             } else if (image != null && image.role(queue.vhost()) == VhostReplicationState.Role.PASSIVE) {
                 result.completeExceptionally(new BrokerException(
                         BrokerException.Kind.PRECONDITION_FAILED, VhostReplicationState.passiveMessage(queue.vhost())));

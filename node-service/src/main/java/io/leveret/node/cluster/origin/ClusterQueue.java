@@ -11,6 +11,7 @@ import io.leveret.node.broker.queue.Publisher;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.QueuePosition;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.Subscriber;
 import io.leveret.node.broker.queue.Subscription;
@@ -168,6 +169,11 @@ final class ClusterQueue implements QueueHandle {
     @Override
     public CompletionStage<QueueDemand> demand(@Nullable Runnable onConsumersGone) {
         return queries.send(route, new LeaderQuery.Demand(onConsumersGone), deadlineNanos);
+    }
+
+    @Override
+    public CompletionStage<QueuePosition> position(MessageId after) {
+        return queries.send(route, new LeaderQuery.Position(after), deadlineNanos);
     }
 
     @Override

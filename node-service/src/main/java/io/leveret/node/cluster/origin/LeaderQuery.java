@@ -1,8 +1,10 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.DeletionRequest;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
+import io.leveret.node.broker.queue.QueuePosition;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.QueueStatistics.ConsumerStatistics;
 import io.leveret.node.broker.queue.QueueStatistics.Retries;
@@ -53,6 +55,7 @@ sealed interface LeaderQuery<T> {
                         in.get() != 0,
                         in.get() != 0,
                         StandardCharsets.UTF_8.decode(in).toString()));
+            case 8 -> new Position(Position.readId(in));
             default -> throw new IllegalArgumentException("query " + typeCode);
         };
     }
@@ -180,6 +183,54 @@ sealed interface LeaderQuery<T> {
         @Override
         public QueueDemand decodeResponse(ByteBuffer in) {
             return new QueueDemand(in.getLong(), in.getInt(), in.get() != 0);
+        }
+    }
+
+    /** Queries the position of the log. Requires the feature flag {@code mqtt_sessions}. */
+    record Position(MessageId after) implements LeaderQuery<QueuePosition> {
+        private static final int ID_BYTES = 16;
+
+        @Override
+        public CompletionStage<QueuePosition> execute(Leadership leader) {
+            MessageId end = leader.driver().core().state().end();
+            return CompletableFuture.completedFuture(leader.queue().position(end, after));
+        }
+
+        @Override
+        public boolean countsAsUse() {
+            return false;
+        }
+
+        @Override
+        public byte typeCode() {
+            return 8;
+        }
+
+        @Override
+        public ByteBuffer encodeRequest(long incarnation, long epoch) {
+            ByteBuffer head = LeaderQuery.super.encodeRequest(incarnation, epoch);
+            return writeIds(ByteBuffer.allocate(head.remaining() + ID_BYTES).put(head), after);
+        }
+
+        @Override
+        public ByteBuffer encodeResponse(QueuePosition response) {
+            return writeIds(ByteBuffer.allocate(3 * ID_BYTES), response.end(), response.last(), response.next());
+        }
+
+        @Override
+        public QueuePosition decodeResponse(ByteBuffer in) {
+            return new QueuePosition(readId(in), readId(in), readId(in));
+        }
+
+        private static ByteBuffer writeIds(ByteBuffer out, MessageId... ids) {
+            for (MessageId id : ids) {
+                out.putLong(id.epoch()).putLong(id.index());
+            }
+            return out.flip();
+        }
+
+        private static MessageId readId(ByteBuffer in) {
+            return new MessageId(in.getLong(), in.getLong());
         }
     }
 

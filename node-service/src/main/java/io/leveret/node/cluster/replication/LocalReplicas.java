@@ -24,6 +24,7 @@ import io.leveret.node.cluster.replication.storage.CorruptReplicas;
 import io.leveret.node.cluster.replication.storage.ReplicaLoop;
 import io.leveret.node.cluster.replication.storage.StoredReplicas;
 import io.leveret.node.journal.Journal;
+import io.leveret.node.runtime.MemoryQuota;
 import io.leveret.node.runtime.NodeClock;
 import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.setaside.SetAsideStore;
@@ -185,6 +186,11 @@ public final class LocalReplicas {
     /** Returns what all replicas share. Its collaborators must be set before {@link #start}. */
     public ReplicaContext context() {
         return context;
+    }
+
+    /** Limits the messages that readers of retained messages keep. Thread-safe. */
+    public MemoryQuota retainedReaderQuota() {
+        return context.indexMemory.readerQuota();
     }
 
     /** Returns the local replica of a queue, or null. May be called from any thread. */

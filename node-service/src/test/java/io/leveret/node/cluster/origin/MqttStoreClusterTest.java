@@ -19,6 +19,8 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.ClientSession.CloseReason;
 import io.leveret.node.broker.mqtt.RetainedPage;
+import io.leveret.node.broker.mqtt.RetainedReader;
+import io.leveret.node.broker.mqtt.RetainedReader.Range;
 import io.leveret.node.broker.mqtt.RetainedStore;
 import io.leveret.node.broker.mqtt.SessionStore;
 import io.leveret.node.broker.mqtt.SessionStore.Eviction;
@@ -379,11 +381,15 @@ class MqttStoreClusterTest {
 
         Map<String, String> read(String bindingKey) {
             Map<String, String> values = new TreeMap<>();
-            String next = null;
+            RetainedReader reader = session.newRetainedReader();
+            String next = Range.START;
+            boolean isOpen = false;
             do {
-                String after = next;
-                RetainedPage page = call(() -> session.readRetained(bindingKey, after, 100, after == null))
-                        .join();
+                List<Range> ranges = List.of(new Range(bindingKey, next));
+                RetainedPage page = call(isOpen ? () -> reader.read(ranges, 100) : () -> reader.open(ranges, 100))
+                        .join()
+                        .get(0);
+                isOpen = true;
                 page.entries()
                         .forEach(entry -> assertThat(values.put(
                                         entry.message().routingKey(),
@@ -391,6 +397,7 @@ class MqttStoreClusterTest {
                                 .isNull());
                 next = page.next();
             } while (next != null);
+            executor.execute(reader::close);
             return values;
         }
 

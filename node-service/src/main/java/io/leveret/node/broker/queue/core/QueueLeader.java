@@ -14,6 +14,7 @@ import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.MessageStatus;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
+import io.leveret.node.broker.queue.QueuePosition;
 import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.QueueStatistics;
 import io.leveret.node.broker.queue.RequeueState;
@@ -446,6 +447,19 @@ public final class QueueLeader {
         executor.assertInExecutor();
         expiry.recordUse();
         return flushAndCount();
+    }
+
+    /** @param after see {@link QueuePosition#next}, which skips dead letters because no consumer will get them */
+    public QueuePosition position(MessageId logEnd, MessageId after) {
+        List<LiveMessage> newest = live.newest(1);
+        LiveMessage next = live.next(after);
+        while (next != null && live.isDeadLetter(next.id())) {
+            next = live.next(next.id());
+        }
+        return new QueuePosition(
+                logEnd,
+                newest.isEmpty() ? MessageId.ZERO : newest.get(0).id(),
+                next == null ? MessageId.LAST : next.id());
     }
 
     /** Returns whether the queue is expired, given its idle time across all nodes. If not, postpones expiry. */

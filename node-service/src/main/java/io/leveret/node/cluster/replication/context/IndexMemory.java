@@ -3,6 +3,7 @@ package io.leveret.node.cluster.replication.context;
 import io.leveret.model.QueueName;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.runtime.HeapBudget;
+import io.leveret.node.runtime.MemoryQuota;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,8 @@ public final class IndexMemory {
 
     private final AtomicLong topicBytes = new AtomicLong();
     private final AtomicLong clientBytes = new AtomicLong();
+    private final MemoryQuota snapshotQuota = new MemoryQuota(HeapBudget.RETAINED_SNAPSHOTS.bytes() / 2);
+    private final MemoryQuota readerQuota = new MemoryQuota(HeapBudget.RETAINED_SNAPSHOTS.bytes() / 2);
 
     private volatile LongSupplier objectBytes = () -> 0;
 
@@ -31,7 +34,17 @@ public final class IndexMemory {
     }
 
     public long usedBytes() {
-        return topicBytes.get() + clientBytes.get();
+        return topicBytes.get() + clientBytes.get() + snapshotQuota.usedBytes() + readerQuota.usedBytes();
+    }
+
+    /** Limits the superseded values that leaders keep for snapshots. */
+    public MemoryQuota snapshotQuota() {
+        return snapshotQuota;
+    }
+
+    /** Limits the messages that readers keep in place of those of their snapshots. */
+    public MemoryQuota readerQuota() {
+        return readerQuota;
     }
 
     /** Returns null unless the queue is compacted. */

@@ -65,6 +65,7 @@ public final class CompactedQueue extends QueueStore {
     private final LeaderOutput output;
     private final LiveMessages live;
     private final IndexMemory.Account memory;
+    private final KeySnapshots snapshots;
     private final ArrayDeque<PendingWrite> pendingWrites = new ArrayDeque<>();
 
     private CompactionIndex index = new CompactionIndex();
@@ -91,6 +92,7 @@ public final class CompactedQueue extends QueueStore {
         this.output = output;
         this.live = replica.state().queue().live();
         this.memory = Objects.requireNonNull(replica.context().indexMemory.newAccount(replica.name()));
+        this.snapshots = new KeySnapshots(replica.context().indexMemory.snapshotQuota(), this::onReleased);
         load();
         executor().schedule(this::sweep, SWEEP_INTERVAL_NANOS);
     }
@@ -135,7 +137,33 @@ public final class CompactedQueue extends QueueStore {
 
     /** Returns the current value of a key, without reading it, or null if it has none. */
     public @Nullable LiveMessage find(String key) {
+        return valueOf(index.get(key));
+    }
+
+    /** Returns the value of a key in a snapshot, which must be open if the key {@link #hasChanged}. */
+    public @Nullable LiveMessage find(String key, KeySnapshots.Id snapshot) {
         MessageId id = index.get(key);
+        return valueOf(isAfter(id, snapshot) ? snapshots.find(key, snapshot) : id);
+    }
+
+    public boolean hasChanged(String key, KeySnapshots.Id since) {
+        return isAfter(index.get(key), since);
+    }
+
+    private static boolean isAfter(@Nullable MessageId id, KeySnapshots.Id snapshot) {
+        return id != null && id.compareTo(snapshot.end()) > 0;
+    }
+
+    /** Keeps the current values readable. */
+    public KeySnapshots.Id openSnapshot() {
+        return snapshots.open(core.state().end());
+    }
+
+    public KeySnapshots snapshots() {
+        return snapshots;
+    }
+
+    private @Nullable LiveMessage valueOf(@Nullable MessageId id) {
         LiveMessage entry = id == null ? null : live.get(id);
         return entry == null || entry.bodyBytes() == 0 || isExpired(entry) ? null : entry;
     }
@@ -252,7 +280,8 @@ public final class CompactedQueue extends QueueStore {
         LiveMessage previous = id == null ? null : live.get(id);
         long growth = bodyBytes - (previous == null ? 0L : previous.bodyBytes());
         boolean lacksMemory = id == null && memory.isFull() && (bodyBytes > 0 || !mayDropTombstones());
-        if (!lacksMemory && (growth <= 0 || live.bytes() - pinnedBytes + growth <= MAX_BODY_BYTES)) {
+        long usedBytes = live.bytes() - pinnedBytes - snapshots.bodyBytes();
+        if (!lacksMemory && (growth <= 0 || usedBytes + growth <= MAX_BODY_BYTES)) {
             return true;
         }
         if (Long.bitCount(++refusedCount) == 1) {
@@ -323,8 +352,21 @@ public final class CompactedQueue extends QueueStore {
     }
 
     private void addToIndex(MessageId id, Message message) {
-        index.add(message.routingKey(), id, message.body().length == 0);
+        String key = message.routingKey();
+        LiveMessage previous = snapshots.hasOpen() ? find(key) : null;
+        boolean isKept = previous != null && snapshots.keep(key, previous.id(), id, previous.bodyBytes());
+        index.add(key, id, message.body().length == 0, isKept);
         updateMemory();
+    }
+
+    /** Called when no snapshot includes a superseded value any more. */
+    private void onReleased(String key, MessageId id) {
+        index.discard(id);
+        MessageId currentId = index.get(key);
+        LiveMessage current = currentId == null ? null : live.get(currentId);
+        if (current != null && current.bodyBytes() == 0) {
+            index.reviewTombstone(key);
+        }
     }
 
     private void updateMemory() {
@@ -338,6 +380,7 @@ public final class CompactedQueue extends QueueStore {
         if (!isLoading()) {
             serving.set(Reason.INDEXING, true);
             loadCount++;
+            snapshots.closeAll();
             updateMemory();
             scan(copy -> addToIndex(copy.id(), copy.message()), () -> {
                 serving.set(Reason.INDEXING, false);
@@ -371,7 +414,7 @@ public final class CompactedQueue extends QueueStore {
         if (live.count() == 0 && index.size() > 0) {
             index = new CompactionIndex(); // after a purge, sweeps would take too long to free the memory
         } else if (mayDropTombstones()) {
-            index.dropTombstones();
+            index.dropTombstones(snapshots::contains);
         }
         List<MessageId> superseded = index.pollSuperseded();
         if (pinnedSweeps == 0) {
@@ -417,6 +460,7 @@ public final class CompactedQueue extends QueueStore {
             return;
         }
         pinnedSweeps = Math.max(0, pinnedSweeps - 1);
+        snapshots.tick();
         compact();
         for (int i = 0; i < KEYS_PER_SWEEP && isWritable(); i++) {
             String key = index.ceilingKey(sweepCursor);
@@ -425,7 +469,9 @@ public final class CompactedQueue extends QueueStore {
                 break;
             }
             LiveMessage entry = live.get(Objects.requireNonNull(index.get(key)));
-            if (entry == null) {
+            if (snapshots.contains(key)) {
+                continue;
+            } else if (entry == null) {
                 index.remove(key);
             } else if (isExpired(entry) && mayDropTombstones()) {
                 remove(key, entry.id(), MessageOutcome.EXPIRED);
@@ -451,6 +497,7 @@ public final class CompactedQueue extends QueueStore {
     void close() {
         isClosed = true;
         serving.set(Reason.INDEXING, false);
+        snapshots.closeAll();
         memory.update(0, 0);
         pendingWrites.forEach(write -> executor()
                 .execute(() -> write.future.completeExceptionally(QueueUnavailableException.leaderChanged())));

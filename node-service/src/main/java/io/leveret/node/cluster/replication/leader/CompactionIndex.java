@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,11 @@ final class CompactionIndex {
     private long keyBytes;
 
     void add(String key, MessageId id, boolean isTombstone) {
+        add(key, id, isTombstone, false);
+    }
+
+    /** @param keepsPrevious whether the caller will {@link #discard} the superseded message later */
+    void add(String key, MessageId id, boolean isTombstone, boolean keepsPrevious) {
         MessageId previous = ids.get(key);
 
         if (previous == null || previous.compareTo(id) < 0) {
@@ -32,7 +38,7 @@ final class CompactionIndex {
         }
         if (previous == null) {
             keyBytes += sizeOf(key);
-        } else if (!previous.equals(id)) {
+        } else if (!previous.equals(id) && !keepsPrevious) {
             superseded.add(previous.min(id));
         }
     }
@@ -54,13 +60,24 @@ final class CompactionIndex {
         }
     }
 
-    /** Drops the deleted keys. Safe only if no older message can be added any more, since it would come back to life. */
-    void dropTombstones() {
+    /**
+     * Drops the deleted keys. Safe only if no older message can be added any more, since it would come back to life.
+     * A key that still has one is skipped until {@link #reviewTombstone}.
+     */
+    void dropTombstones(Predicate<String> hasOlderMessage) {
         while (!tombstones.isEmpty()) {
             String key = tombstones.iterator().next();
-            superseded.add(Objects.requireNonNull(ids.get(key)));
-            remove(key);
+            tombstones.remove(key);
+            if (!hasOlderMessage.test(key)) {
+                superseded.add(Objects.requireNonNull(ids.get(key)));
+                remove(key);
+            }
         }
+    }
+
+    /** Offers a deleted key to {@link #dropTombstones} again. */
+    void reviewTombstone(String key) {
+        tombstones.add(key);
     }
 
     /** Marks a message as superseded, although its id is higher. */

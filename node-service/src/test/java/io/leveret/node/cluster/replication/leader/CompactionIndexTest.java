@@ -21,7 +21,7 @@ class CompactionIndexTest {
     void tombstoneSuppressesAnOlderMessageThatIsMergedLater() {
         index.add("k", id(2), true);
         index.add("k", id(1), false);
-        index.dropTombstones();
+        index.dropTombstones(key -> false);
 
         assertThat(index.size()).isZero();
         assertThat(index.keyBytes()).isZero();
@@ -32,7 +32,7 @@ class CompactionIndexTest {
     void valueAfterATombstoneStays() {
         index.add("k", id(1), true);
         index.add("k", id(2), false);
-        index.dropTombstones();
+        index.dropTombstones(key -> false);
 
         assertThat(index.get("k")).isEqualTo(id(2));
     }

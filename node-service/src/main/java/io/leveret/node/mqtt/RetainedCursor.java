@@ -1,0 +1,142 @@
+package io.leveret.node.mqtt;
+
+import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.mqtt.RetainedPage;
+import io.leveret.node.broker.mqtt.RetainedReader.Range;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The retained messages that one subscription is still due, in key order. Deterministic; not thread-safe. Holds at most
+ * a page, and the overrides for which the caller has reserved memory.
+ */
+final class RetainedCursor {
+    private static final int VERSION = 1;
+
+    private final TopicSubscription subscription;
+    private final NavigableMap<String, RetainedPage.Entry> unsent = new TreeMap<>();
+    private int queueQos;
+    private boolean isNew;
+    private boolean isEnded;
+    private String sentUpTo;
+    /** Null once the last page has been read. */
+    private @Nullable String readUpTo;
+    /** Its key in the session's state, or null if it is not stored. */
+    private @Nullable String stateKey;
+
+    /** @param isNew see {@link #isNew} */
+    RetainedCursor(TopicSubscription subscription, String after, boolean isNew) {
+        this.subscription = subscription;
+        this.queueQos = Math.min(1, subscription.qos());
+        this.sentUpTo = after;
+        this.readUpTo = after;
+        this.isNew = isNew;
+    }
+
+    TopicSubscription subscription() {
+        return subscription;
+    }
+
+    /** Returns the QoS of the session's queue to which the filter is bound at the instant. */
+    int queueQos() {
+        return queueQos;
+    }
+
+    void setQueueQos(int qos) {
+        queueQos = qos;
+    }
+
+    /** Whether its messages may count towards the client's receive maximum. */
+    boolean needsSlots() {
+        return subscription.qos() > 0;
+    }
+
+    /** Whether the subscription begins with its instant, so that it is not due the live messages before that. */
+    boolean isNew() {
+        return isNew;
+    }
+
+    void markExisting() {
+        isNew = false;
+    }
+
+    @Nullable
+    String stateKey() {
+        return stateKey;
+    }
+
+    void setStateKey(String key) {
+        stateKey = key;
+    }
+
+    boolean needsPage() {
+        return !isEnded && readUpTo != null && !hasNext();
+    }
+
+    Range nextRange() {
+        return new Range(subscription.filterKey(), Objects.requireNonNull(readUpTo));
+    }
+
+    void onPage(RetainedPage page) {
+        if (!isEnded) {
+            page.entries().forEach(entry -> unsent.putIfAbsent(entry.message().routingKey(), entry));
+            readUpTo = page.next();
+        }
+    }
+
+    /** Replaces the stored message of a topic, whether that has been read or not. An empty body deletes it. */
+    void override(Message message) {
+        if (!isEnded && message.routingKey().compareTo(sentUpTo) > 0) {
+            unsent.put(message.routingKey(), new RetainedPage.Entry(message, message.body().length, null));
+        }
+    }
+
+    boolean hasNext() {
+        return !unsent.isEmpty() && (readUpTo == null || unsent.firstKey().compareTo(readUpTo) <= 0);
+    }
+
+    /** Removes the next message, which is a deletion if its body is empty. */
+    RetainedPage.Entry next() {
+        sentUpTo = unsent.firstKey();
+        return unsent.pollFirstEntry().getValue();
+    }
+
+    boolean isExhausted() {
+        return readUpTo == null && unsent.isEmpty();
+    }
+
+    /** Drops what has not been sent, so that it can be read at another instant. */
+    void rewind() {
+        unsent.clear();
+        readUpTo = sentUpTo;
+        isNew = false;
+    }
+
+    void end() {
+        isEnded = true;
+        unsent.clear();
+    }
+
+    boolean isEnded() {
+        return isEnded;
+    }
+
+    /** Encodes the keys that remain. */
+    byte[] encode() {
+        RecordWriter out = new RecordWriter();
+        out.putByte(VERSION);
+        out.putText(subscription.filterKey());
+        out.putText(sentUpTo);
+        return out.toByteArray();
+    }
+
+    static Range decode(byte[] bytes) {
+        RecordReader in = new RecordReader(bytes);
+        in.expectVersion("retained cursor version", VERSION);
+        return new Range(in.getText(), in.getText());
+    }
+}
