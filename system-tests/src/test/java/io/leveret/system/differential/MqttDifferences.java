@@ -46,18 +46,23 @@ record MqttDifferences(String broker, List<String> citations, List<Mask> masks, 
 
     /** Sorts the events of a step, and removes the known differences. */
     List<String> normalize(String step, List<String> events) {
-        Stream<String> lines =
-                broker.equals(MOSQUITTO) && !step.contains(" subscribe ") ? mergeCopies(events) : events.stream();
+        List<String> lines = broker.equals(MOSQUITTO) && !step.contains(" subscribe ") ? mergeCopies(events) : events;
+        return mask(step, lines).stream().sorted().toList();
+    }
+
+    /** Removes the known differences from the events of a step, or of an interrupted exchange. */
+    List<String> mask(String step, List<String> events) {
+        Stream<String> lines = events.stream();
         for (Mask mask : masks) {
             if (mask.step.matcher(step).find()) {
                 lines = lines.map(line -> mask.ignored.matcher(line).replaceAll(""));
             }
         }
-        return lines.filter(line -> !line.isEmpty()).sorted().toList();
+        return lines.filter(line -> !line.isEmpty()).toList();
     }
 
     /** Merges the copies for overlapping subscriptions: Mosquitto sends one per subscription, and Leveret one per queue. */
-    private static Stream<String> mergeCopies(List<String> events) {
+    private static List<String> mergeCopies(List<String> events) {
         List<String> lines = new ArrayList<>();
         Map<String, Set<String>> optionsByMessage = new TreeMap<>();
         for (String event : events) {
@@ -73,6 +78,6 @@ record MqttDifferences(String broker, List<String> citations, List<Mask> masks, 
             }
         }
         optionsByMessage.forEach((message, options) -> lines.add(message + String.join("", options)));
-        return lines.stream();
+        return lines;
     }
 }

@@ -7,22 +7,23 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Mosquitto;
 import io.leveret.system.harness.RabbitMqCluster;
-import io.leveret.system.harness.Requirement;
 import io.leveret.testing.FreePorts;
-import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -30,49 +31,74 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compares MQTT with RabbitMQ 3.13.7, and with Mosquitto for the features that RabbitMQ lacks. */
+/**
+ * Compares MQTT with RabbitMQ 3.13.7, and with Mosquitto for the features that RabbitMQ lacks. Against Mosquitto, Leveret
+ * has literal topics. {@code -Ddifferential.only=REGEX} selects scenarios by their names.
+ */
 @Tag("rabbitmq")
 class MqttDifferentialIT {
-    private static final String MOSQUITTO_PROGRAM = "/usr/sbin/mosquitto";
     private static final long FIRST_SEED = Long.getLong("differential.from", 1);
     private static final int ROUNDS = Integer.getInteger("differential.rounds", 10);
+    private static final Pattern SELECTION = Pattern.compile(System.getProperty("differential.only", ""));
     private static final int STEPS = 120;
 
-    private static RabbitMqCluster rabbit;
-    private static int rabbitPort;
-    private static Cluster leveret;
+    private final Deque<AutoCloseable> brokers = new ArrayDeque<>();
 
     private interface Scenario {
         void run(MqttSide reference, MqttSide actual) throws Exception;
     }
 
-    @BeforeAll
-    static void start(@TempDir Path files) throws Exception {
-        Requirement.needs("Debian's mosquitto", "/usr/bin/test", "-x", MOSQUITTO_PROGRAM);
-        rabbitPort = FreePorts.choose(1).get(0);
-        Files.writeString(files.resolve("enabled_plugins"), "[rabbitmq_management,rabbitmq_mqtt].");
-        Files.writeString(files.resolve("rabbitmq.conf"), "mqtt.listeners.tcp.1 = 127.0.0.1:" + rabbitPort + "\n");
-        rabbit = RabbitMqCluster.startFrom(files);
-        leveret = Cluster.start("mqtt-differential", 1, Map.of("LEVERET_MQTT", "true", "LEVERET_BIND", "127.0.0.1"));
+    /** Runs a scenario against a reference broker and Leveret, neither of which has any state yet. */
+    private interface Runner {
+        void run(Scenario scenario) throws Exception;
     }
 
-    @AfterAll
-    static void stop() throws Exception {
-        for (AutoCloseable broker : new AutoCloseable[] {rabbit, leveret}) {
-            if (broker != null) {
-                broker.close();
-            }
+    @AfterEach
+    void stop() throws Exception {
+        while (!brokers.isEmpty()) {
+            brokers.pop().close();
         }
     }
 
     @TestFactory
-    Stream<DynamicTest> matchesRabbitMq() throws Exception {
-        return tests(MqttDifferences.read(RABBITMQ));
+    Stream<DynamicTest> matchesRabbitMq(@TempDir Path files) throws Exception {
+        int port = FreePorts.choose(1).get(0);
+        Files.writeString(files.resolve("enabled_plugins"), "[rabbitmq_management,rabbitmq_mqtt].");
+        Files.writeString(files.resolve("rabbitmq.conf"), "mqtt.listeners.tcp.1 = 127.0.0.1:" + port + "\n");
+        RabbitMqCluster rabbit = stopLater(RabbitMqCluster.startFrom(files));
+        Cluster leveret = stopLater(Cluster.start("mqtt-differential", 1, settings(false)));
+        return tests(MqttDifferences.read(RABBITMQ), scenario -> {
+            try (MqttSide actual = new MqttSide(leveret.mqttPort(1), new MqttVhost(leveret));
+                    MqttSide reference = new MqttSide(port, new MqttVhost(rabbit))) {
+                scenario.run(reference, actual);
+            }
+        });
     }
 
+    /** Mosquitto has no vhosts, so each scenario gets its own process. */
     @TestFactory
     Stream<DynamicTest> matchesMosquitto() throws Exception {
-        return tests(MqttDifferences.read(MOSQUITTO));
+        Cluster leveret = stopLater(Cluster.start("mqtt-differential-literal", 1, settings(true)));
+        return tests(MqttDifferences.read(MOSQUITTO), scenario -> {
+            try (Mosquitto mosquitto = startMosquitto(leveret);
+                    MqttSide actual = new MqttSide(leveret.mqttPort(1), new MqttVhost(leveret));
+                    MqttSide reference = new MqttSide(mosquitto.port(), null)) {
+                scenario.run(reference, actual);
+            }
+        });
+    }
+
+    /** Interrupts each exchange after each of its packets. */
+    @TestFactory
+    Stream<DynamicTest> resumesLikeMosquitto() throws Exception {
+        Cluster leveret = stopLater(Cluster.startWithoutAdmin("mqtt-interruptions", 1, settings(true)));
+        Mosquitto mosquitto = stopLater(startMosquitto(leveret));
+        MqttDifferences differences = MqttDifferences.read(MOSQUITTO);
+        return select(MqttInterruption.Plan.all().stream()
+                .map(plan -> dynamicTest(plan.name(), () -> assertThat(
+                                differences.mask(plan.name(), MqttInterruption.run(leveret.mqttPort(1), plan)))
+                        .as(plan.name())
+                        .isEqualTo(differences.mask(plan.name(), MqttInterruption.run(mosquitto.port(), plan))))));
     }
 
     @ParameterizedTest
@@ -86,19 +112,47 @@ class MqttDifferentialIT {
                 .isEmpty();
     }
 
-    private static Stream<DynamicTest> tests(MqttDifferences differences) {
-        return Stream.concat(
-                differences.cases().stream()
-                        .map(known ->
-                                test(differences.broker(), String.join("; ", known.steps()), (reference, actual) -> {
-                                    runCase(differences.broker(), reference, known.steps(), known.reference());
-                                    runCase("Leveret", actual, known.steps(), known.leveret());
-                                })),
-                LongStream.range(FIRST_SEED, FIRST_SEED + ROUNDS)
-                        .mapToObj(seed -> test(
-                                differences.broker(),
-                                "seed " + seed,
-                                (reference, actual) -> runProgram(seed, differences, reference, actual))));
+    private <T extends AutoCloseable> T stopLater(T broker) {
+        brokers.push(broker);
+        return broker;
+    }
+
+    private static Map<String, String> settings(boolean hasLiteralTopics) {
+        return Map.of(
+                "LEVERET_MQTT",
+                "true",
+                "LEVERET_BIND",
+                "127.0.0.1",
+                "LEVERET_MQTT_LITERAL_TOPICS",
+                String.valueOf(hasLiteralTopics));
+    }
+
+    private static Mosquitto startMosquitto(Cluster leveret) throws Exception {
+        return new Mosquitto(
+                leveret.directory(),
+                "allow_duplicate_messages true",
+                "queue_qos0_messages true",
+                "max_queued_messages 0",
+                "max_inflight_messages 0");
+    }
+
+    private static Stream<DynamicTest> tests(MqttDifferences differences, Runner runner) {
+        Map<String, Scenario> scenarios = new LinkedHashMap<>();
+        for (MqttDifferences.Case known : differences.cases()) {
+            scenarios.put(String.join("; ", known.steps()), (reference, actual) -> {
+                runCase(differences.broker(), reference, known.steps(), known.reference());
+                runCase("Leveret", actual, known.steps(), known.leveret());
+            });
+        }
+        LongStream.range(FIRST_SEED, FIRST_SEED + ROUNDS)
+                .forEach(seed -> scenarios.put(
+                        "seed " + seed, (reference, actual) -> runProgram(seed, differences, reference, actual)));
+        return select(scenarios.entrySet().stream()
+                .map(scenario -> dynamicTest(scenario.getKey(), () -> runner.run(scenario.getValue()))));
+    }
+
+    private static Stream<DynamicTest> select(Stream<DynamicTest> tests) {
+        return tests.filter(test -> SELECTION.matcher(test.getDisplayName()).find());
     }
 
     private static void runCase(String broker, MqttSide side, List<String> steps, String expected) throws Exception {
@@ -140,44 +194,5 @@ class MqttDifferentialIT {
     /** Markers do not cover shared queues, the HTTP API, or a will that is still being routed. */
     private static ConditionFactory eventually() {
         return await().pollInSameThread().pollDelay(Duration.ZERO).atMost(Duration.ofSeconds(10));
-    }
-
-    private static DynamicTest test(String broker, String name, Scenario scenario) {
-        return dynamicTest(name, () -> {
-            try (MqttSide actual = new MqttSide(leveret.mqttPort(1), new MqttVhost(leveret))) {
-                if (broker.equals(MOSQUITTO)) {
-                    runWithMosquitto(scenario, actual);
-                } else {
-                    try (MqttSide reference = new MqttSide(rabbitPort, new MqttVhost(rabbit))) {
-                        scenario.run(reference, actual);
-                    }
-                }
-            }
-        });
-    }
-
-    /** Mosquitto has no vhosts, so each scenario gets its own process. */
-    private static void runWithMosquitto(Scenario scenario, MqttSide actual) throws Exception {
-        int port = FreePorts.choose(1).get(0);
-        Path config = Files.write(
-                leveret.directory().resolve("mosquitto.conf"),
-                List.of(
-                        "listener " + port + " 127.0.0.1",
-                        "allow_anonymous true",
-                        "allow_duplicate_messages true",
-                        "queue_qos0_messages true",
-                        "max_queued_messages 0",
-                        "max_inflight_messages 0",
-                        "set_tcp_nodelay true"));
-        Process process = new ProcessBuilder(MOSQUITTO_PROGRAM, "-c", config.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(leveret.directory().resolve("mosquitto.out").toFile())
-                .start();
-        try (MqttSide reference = await().ignoreException(ConnectException.class)
-                .until(() -> new MqttSide(port, null), Objects::nonNull)) {
-            scenario.run(reference, actual);
-        } finally {
-            process.destroyForcibly().waitFor();
-        }
     }
 }

@@ -85,8 +85,7 @@ final class MqttProgram {
         connections.put(id, connection);
         List<String> steps = new ArrayList<>();
         if (random.nextBoolean()) {
-            steps.add(id + " will " + id + "/will " + payload() + " " + publishOptions(connection)
-                    + messageProperties(connection));
+            steps.add(id + " will " + id + "/will " + payload() + " " + publishOptions() + messageProperties(connection));
         }
         steps.add(id + " connect " + level + (isClean ? " clean" : " resume")
                 + (connection.isV5
@@ -98,7 +97,8 @@ final class MqttProgram {
                                         "USER_PROPERTY:k=v",
                                         "REQUEST_PROBLEM_INFORMATION:0")
                         : ""));
-        if (connection.isPersistent && !isRabbitMq) {
+        // RabbitMQ does not report a session without queues as present.
+        if (connection.isPersistent && isRabbitMq) {
             steps.add(id + " " + subscribe(id, connection));
         }
         return steps;
@@ -106,7 +106,7 @@ final class MqttProgram {
 
     private String subscribe(String id, Connection connection) {
         String filter = filter(id);
-        int options = random.nextInt(isRabbitMq == connection.isPersistent ? 3 : 2);
+        int options = qos();
         if (connection.isV5) {
             options |= (isRabbitMq ? random.nextInt() : fixedOptions(id, filter))
                     & (MqttClient.NO_LOCAL | MqttClient.RETAIN_AS_PUBLISHED);
@@ -128,13 +128,16 @@ final class MqttProgram {
             topic = connection.hasAlias && random.nextBoolean() ? "''" : topic;
             connection.hasAlias = true;
         }
-        return "publish " + topic + " " + (random.nextInt(10) == 0 ? "''" : payload()) + " "
-                + publishOptions(connection) + alias + messageProperties(connection);
+        return "publish " + topic + " " + (random.nextInt(10) == 0 ? "''" : payload()) + " " + publishOptions()
+                + alias + messageProperties(connection);
     }
 
-    private int publishOptions(Connection connection) {
-        return random.nextInt(isRabbitMq || (connection.isV5 && connection.isPersistent) ? 2 : 3)
-                | sometimes(MqttClient.RETAIN);
+    private int publishOptions() {
+        return qos() | sometimes(MqttClient.RETAIN);
+    }
+
+    private int qos() {
+        return random.nextInt(isRabbitMq ? 2 : 3);
     }
 
     private String messageProperties(Connection connection) {
@@ -143,7 +146,7 @@ final class MqttProgram {
                         "PAYLOAD_FORMAT:1",
                         "MESSAGE_EXPIRY:5000",
                         "CONTENT_TYPE:text/plain",
-                        "RESPONSE_TOPIC:a/reply",
+                        "RESPONSE_TOPIC:" + (isRabbitMq ? "a/reply" : "a/re.ply"),
                         "CORRELATION_DATA:" + pick("id", "ÿþ", "LONG"),
                         "USER_PROPERTY:z=é",
                         "USER_PROPERTY:k=",
@@ -201,12 +204,12 @@ final class MqttProgram {
                         "/a",
                         "a/",
                         "b//c",
-                        isRabbitMq ? "b.é" : "$app/b");
+                        isRabbitMq ? "b.é" : pick("$app/b", "a.b", "a/*", "a%2Eb", "a/1.2"));
     }
 
     private String filter(String id) {
         if (random.nextBoolean()) {
-            return topic(id).replace('.', '/');
+            return isRabbitMq ? topic(id).replace('.', '/') : topic(id);
         }
         return needsPermittedTopic(id)
                 ? pick("a/#", "c/+")
