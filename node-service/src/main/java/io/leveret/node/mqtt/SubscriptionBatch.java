@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -210,17 +211,25 @@ final class SubscriptionBatch {
     private int unsubscribe(Request request, String text) {
         try {
             TopicSubscription filter = TopicSubscription.parse(text, session.config());
-            if (!isSubscribed(filter)) {
-                return NO_SUBSCRIPTION_EXISTED;
-            }
-            isSubscribed.put(filter.key(), false);
-            subscriptionCount--;
-            request.changes.add(new Change(filter, true, false, true));
-            return 0;
+            // After a change of the topic mapping, a session is also a member of its old shared subscription.
+            TopicSubscription old = filter.isShared() ? table.get(filter.oppositeKey(session.config())) : null;
+            boolean hadOld = old != null && Objects.equals(old.filter(), filter.filter()) && remove(request, old);
+            return remove(request, filter) || hadOld ? 0 : NO_SUBSCRIPTION_EXISTED;
         } catch (MqttException e) {
             onRefused.accept(text, e);
             return e.reason().code;
         }
+    }
+
+    /** Returns whether the subscription existed. */
+    private boolean remove(Request request, TopicSubscription filter) {
+        boolean exists = isSubscribed(filter);
+        if (exists) {
+            isSubscribed.put(filter.key(), false);
+            subscriptionCount--;
+            request.changes.add(new Change(filter, true, false, true));
+        }
+        return exists;
     }
 
     private boolean isSubscribed(TopicSubscription filter) {

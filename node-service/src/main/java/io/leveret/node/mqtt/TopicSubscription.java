@@ -95,6 +95,11 @@ record TopicSubscription(
         return config.topics().remap(filterKey, filter);
     }
 
+    /** Returns the {@link #key} that the subscription has in the other topic mapping. */
+    String oppositeKey(MqttConfig config) {
+        return filter == null ? key() : prefix(group) + config.topics().opposite().toBindingKey(filter);
+    }
+
     private static String prefix(String group) {
         return group.isEmpty() ? "" : SHARE_PREFIX + group + "/";
     }

@@ -1,10 +1,9 @@
 package io.leveret.node.mqtt;
 
+import static io.leveret.testing.MqttClient.NO_RETAINED;
 import static io.leveret.testing.MqttClient.RETAIN;
 import static io.leveret.testing.MqttClient.V5;
-import static io.leveret.testing.MqttProperty.SESSION_EXPIRY;
 import static io.leveret.testing.MqttProperty.SUBSCRIPTION_ID;
-import static io.leveret.testing.MqttProperty.WILL_DELAY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.testing.MqttClient;
@@ -23,7 +22,7 @@ class MqttMappingChangeTest extends MqttFixture {
 
     @Override
     Map<String, String> settings(Path directory) {
-        return Map.of();
+        return Map.of("LEVERET_MQTT_WILL_GRACE_SECONDS", "2");
     }
 
     private void useLiteralTopics(boolean value) {
@@ -41,16 +40,15 @@ class MqttMappingChangeTest extends MqttFixture {
         reader.subscribe("v1.2", 1, SUBSCRIPTION_ID.of(7));
         reader.disconnect();
         client("p").publish("v1.2", "before", 1 | RETAIN);
-        socket(V5)
-                .withWill("v1.2", "will", 1, WILL_DELAY.of(900))
-                .connect("device", true, SESSION_EXPIRY.of(900))
-                .close();
+        MqttClient all = persistent("all", 900);
+        all.subscribe("#", 1 | NO_RETAINED);
+        all.disconnect();
+        socket(V5).withWill("v1.2", "will", 1).connect("device", true);
 
         useLiteralTopics(newValue);
 
-        MqttClient all = subscriber("#", 1);
-        assertMessage(all.receive(), oldName, "before");
-        client("device");
+        assertMessage(subscriber("#", 1).receive(), oldName, "before");
+        all = persistent("all", 900);
         assertMessage(all.receive(), oldName, "will");
         reader = persistent("reader", 900);
         assertMessage(reader.receive(), oldName, "before");
@@ -79,6 +77,8 @@ class MqttMappingChangeTest extends MqttFixture {
         worker = persistent("worker", 900);
         client("p").publish("v1.2", "after", 1);
         assertThat(receive(worker, 2)).containsExactlyInAnyOrder("before", "after");
+        assertThat(worker.unsubscribe("$share/g/v1.2")).isZero();
+        assertThat(bindingKeys("worker")).isEmpty();
     }
 
     @Test

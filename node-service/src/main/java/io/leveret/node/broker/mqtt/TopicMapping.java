@@ -105,7 +105,8 @@ public record TopicMapping(boolean isEnabled, String exchange, boolean isSparkpl
                 && bindingKey.equals(opposite().toBindingKey(filter));
     }
 
-    private TopicMapping opposite() {
+    /** Returns the mapping for the other value of {@code isLiteral}. */
+    public TopicMapping opposite() {
         return new TopicMapping(isEnabled, exchange, isSparkplug, !isLiteral);
     }
 
