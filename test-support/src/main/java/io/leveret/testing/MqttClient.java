@@ -223,6 +223,11 @@ public final class MqttClient implements AutoCloseable {
         socket.getOutputStream().write(raw);
     }
 
+    /** Returns the next bytes without parsing them, or fewer if the connection closes. */
+    public byte[] readBytes(int count) throws IOException {
+        return in.readNBytes(count);
+    }
+
     /** Waits for a packet of this type, and keeps any PUBLISH that precedes it for later. Throws for any other packet. */
     public MqttPacket expect(Type type) throws IOException {
         MqttPacket packet = type == Type.PUBLISH ? next() : read();

@@ -23,8 +23,8 @@ public record MqttProtocol(
         @Nullable Networks proxies,
         @Nullable WebSocketConfig webSocket)
         implements ClientProtocol {
-    private static final WebSocketHandler.Service WEB_SERVICE =
-            new WebSocketHandler.Service("Web MQTT", "LEVERET_WEB_MQTT_ORIGINS", List.of("mqtt", "mqttv3.1"), true, "");
+    private static final WebSocketHandler.Service WEB_SERVICE = new WebSocketHandler.Service(
+            "Web MQTT", "LEVERET_WEB_MQTT_ORIGINS", List.of("mqtt", "mqttv3.1"), true, false, "");
 
     @Override
     public DisplayNames names() {

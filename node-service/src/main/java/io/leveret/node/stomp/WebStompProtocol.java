@@ -31,6 +31,7 @@ public record WebStompProtocol(
             "web_stomp.allow_origins",
             List.of("v12.stomp", "v11.stomp", "v10.stomp"),
             false,
+            true,
             " There is no SockJS.");
 
     @Override

@@ -19,13 +19,13 @@ public enum Framing {
     static final int MAX_HEADER_BYTES = 10;
 
     static final int CONTINUATION_OPCODE = 0;
+    static final int TEXT_OPCODE = 1;
     static final int BINARY_OPCODE = 2;
     static final int CLOSE_OPCODE = 8;
     static final int FIN_BIT = 0x80;
     static final int LENGTH_16 = 126;
     static final int LENGTH_64 = 127;
 
-    private static final int TEXT_OPCODE = 1;
     private static final int NORMAL_CLOSURE = 1000;
 
     /** Returns the opcode for the first fragment of a frame with the given body. */

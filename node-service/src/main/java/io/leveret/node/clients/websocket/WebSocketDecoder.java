@@ -24,6 +24,8 @@ final class WebSocketDecoder extends ByteToMessageDecoder implements WebSocketFr
     private static final int RESERVED_BITS = 0x70;
     private static final int MASK_BIT = 0x80;
 
+    private final boolean acceptsText;
+
     /** The remaining payload bytes of the current data frame. */
     private long remainingBytes;
 
@@ -32,6 +34,10 @@ final class WebSocketDecoder extends ByteToMessageDecoder implements WebSocketFr
 
     private boolean isInMessage;
     private boolean isClosed;
+
+    WebSocketDecoder(boolean acceptsText) {
+        this.acceptsText = acceptsText;
+    }
 
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> out) {
@@ -59,6 +65,7 @@ final class WebSocketDecoder extends ByteToMessageDecoder implements WebSocketFr
             check(
                     (opcode == Framing.CONTINUATION_OPCODE) == isInMessage,
                     "The fragments of a message are out of order.");
+            check(acceptsText || opcode != Framing.TEXT_OPCODE, "Messages must be binary.");
         } else {
             check(opcode >= Framing.CLOSE_OPCODE && opcode <= PONG_OPCODE, "The opcode is unknown.");
             check(isLast && size < Framing.LENGTH_16, "A control frame is fragmented, or has more than 125 bytes.");

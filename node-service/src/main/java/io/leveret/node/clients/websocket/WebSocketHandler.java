@@ -81,6 +81,7 @@ public final class WebSocketHandler extends ChannelInboundHandlerAdapter {
             String originsSetting,
             List<String> subprotocols,
             boolean requiresSubprotocol,
+            boolean acceptsText,
             String notFoundHint) {}
 
     public WebSocketHandler(Service service, WebSocketConfig config, Duration timeout) {
@@ -242,7 +243,7 @@ public final class WebSocketHandler extends ChannelInboundHandlerAdapter {
                         WebSocketDecoderConfig.newBuilder().build()) {
                     @Override
                     protected WebSocketFrameDecoder newWebsocketDecoder() {
-                        return new WebSocketDecoder();
+                        return new WebSocketDecoder(service.acceptsText());
                     }
                 };
         try {

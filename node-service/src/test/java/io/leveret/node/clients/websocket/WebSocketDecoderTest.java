@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 public class WebSocketDecoderTest {
-    private final EmbeddedChannel server = new EmbeddedChannel(new WebSocketDecoder());
+    private final EmbeddedChannel server = new EmbeddedChannel(new WebSocketDecoder(true));
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 7, 1_001, 1_000_000})
@@ -89,7 +89,7 @@ public class WebSocketDecoderTest {
 
     /** What the decoder passes on, and why it ends. */
     private static String decode(byte[] input, int step) {
-        EmbeddedChannel channel = new EmbeddedChannel(new WebSocketDecoder());
+        EmbeddedChannel channel = new EmbeddedChannel(new WebSocketDecoder(true));
         String fault = "";
         try {
             for (int from = 0; from < input.length; from += step) {
