@@ -33,6 +33,8 @@ final class MessageMapper {
     private static final String PAYLOAD_FORMAT = PREFIX + "payload-format";
     private static final String CONTENT_TYPE = PREFIX + "content-type";
     private static final String RESPONSE_TOPIC = PREFIX + "response-topic";
+    /** The seconds by which the message expiry exceeds the longest expiration. */
+    private static final String EXCESS_EXPIRY = PREFIX + "excess-expiry";
     /** All user properties as alternating names and values, if headers cannot represent them. */
     private static final String USER_PROPERTIES = PREFIX + "user-properties";
 
@@ -93,6 +95,9 @@ final class MessageMapper {
             }
         }
         long expirySeconds = Packet.number(properties, MqttProperties.PUBLICATION_EXPIRY_INTERVAL, -1);
+        if (expirySeconds > MAX_EXPIRY_SECONDS) {
+            headers.put(EXCESS_EXPIRY, expirySeconds - MAX_EXPIRY_SECONDS);
+        }
         if (expirySeconds >= 0) {
             builder.expiration(String.valueOf(Math.min(expirySeconds, MAX_EXPIRY_SECONDS) * 1_000))
                     .timestamp(clock == null ? null : clock.currentTimeMillis() / 1_000);
@@ -202,12 +207,10 @@ final class MessageMapper {
         }
         long ttlMillis = Expiration.millis(properties);
         if (ttlMillis != Long.MAX_VALUE) {
-            out.putByte(MqttProperties.PUBLICATION_EXPIRY_INTERVAL)
-                    .putInt(remainingSeconds(
-                            ttlMillis / 1_000,
-                            properties.timestamp(),
-                            expiresAtMillis,
-                            clock.currentTimeMillis() / 1_000));
+            long seconds = remainingSeconds(
+                    ttlMillis / 1_000, properties.timestamp(), expiresAtMillis, clock.currentTimeMillis() / 1_000);
+            long excess = headers.get(EXCESS_EXPIRY) instanceof Number value ? value.longValue() : 0;
+            out.putByte(MqttProperties.PUBLICATION_EXPIRY_INTERVAL).putInt(seconds + excess);
         }
         if (headers.get(USER_PROPERTIES) instanceof List<?> all) {
             for (int i = 0; i + 1 < all.size(); i += 2) {

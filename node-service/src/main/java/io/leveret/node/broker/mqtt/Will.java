@@ -14,7 +14,7 @@ public record Will(Message message, boolean isRetained, long delayMillis) {
     /** Returns the message to publish. Its expiry counts from its timestamp, which therefore becomes the given time. */
     public Message messageAt(long nowMillis) {
         MessageProperties properties = MessageProperties.of(message);
-        if (properties.timestamp() == null) {
+        if (properties.timestamp() == null && properties.expiration() == null) {
             return message;
         }
         byte[] header = properties.toBuilder()
