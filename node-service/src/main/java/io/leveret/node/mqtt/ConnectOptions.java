@@ -53,6 +53,12 @@ record ConnectOptions(
                 Reason.MALFORMED_PACKET,
                 "the will is invalid");
         MqttException.check(
+                header.hasUserName()
+                        || !header.hasPassword()
+                        || header.version() != MqttVersion.MQTT_3_1_1.protocolLevel(),
+                Reason.MALFORMED_PACKET,
+                "a password needs a user name");
+        MqttException.check(
                 !id.isEmpty() || isV5 || header.isCleanSession(),
                 Reason.INVALID_CLIENT_ID,
                 "a persistent session needs a client id");
@@ -78,15 +84,20 @@ record ConnectOptions(
                 header.keepAliveTimeSeconds(),
                 Math.min(expiry, config.maxSessionExpirySeconds()),
                 (int) Packet.number(properties, MqttProperties.RECEIVE_MAXIMUM, MAX_PACKET_ID),
-                Packet.number(properties, MqttProperties.MAXIMUM_PACKET_SIZE, MqttConfig.MAX_PACKET_BYTES),
+                maxPacketBytes(connect),
                 (int) Math.min(
                         config.maxTopicAliases(), Packet.number(properties, MqttProperties.TOPIC_ALIAS_MAXIMUM, 0)));
-        MqttException.check(
-                options.receiveMaximum > 0 && options.maxPacketBytes > 0,
-                Reason.PROTOCOL_ERROR,
-                "the receive maximum and the maximum packet size must not be 0");
+        MqttException.check(options.receiveMaximum > 0, Reason.PROTOCOL_ERROR, "the receive maximum must not be 0");
         options.checkPublishQos(header.willQos());
         return options;
+    }
+
+    /** Returns the client's maximum packet size, which also applies to the CONNACK that refuses an invalid CONNECT. */
+    static long maxPacketBytes(MqttConnectMessage connect) {
+        long bytes = Packet.number(
+                connect.variableHeader().properties(), MqttProperties.MAXIMUM_PACKET_SIZE, MqttConfig.MAX_PACKET_BYTES);
+        MqttException.check(bytes > 0, Reason.PROTOCOL_ERROR, "the maximum packet size must not be 0");
+        return bytes;
     }
 
     boolean isV5() {

@@ -157,6 +157,7 @@ final class MqttConnection extends ClientConnection
     }
 
     private void logIn(MqttConnectMessage connect) {
+        out.setMaxPacketBytes(ConnectOptions.maxPacketBytes(connect));
         ConnectOptions accepted = ConnectOptions.of(
                 connect,
                 decoder.isBridge(),
@@ -167,7 +168,6 @@ final class MqttConnection extends ClientConnection
         state = State.LOGGING_IN;
         isIdAssigned = connect.payload().clientIdentifier().isEmpty();
         out.setV5(accepted.isV5());
-        out.setMaxPacketBytes(accepted.maxPacketBytes());
         setProtocolNames(accepted.displayNames(endpoints().protocol()));
         ClientIdentity identity;
         try {
