@@ -6,7 +6,7 @@ import signal
 import subprocess
 import time
 from collections import deque
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing, suppress
 from pathlib import Path
 
@@ -26,6 +26,7 @@ DEVICES, STORM_SECONDS = 10_000, 60
 MAX_CONNECTING = 300
 PROBE_INTERVAL_SECONDS = 0.05
 LEASE_LAPSE = b"holding publishes"
+FILTERS, FILTERS_PER_PACKET = 3000, 500
 TOPICS, UPDATES = 100_000, 1_000_000
 
 
@@ -34,11 +35,17 @@ def port_of(cluster: Cluster, node: int) -> int:
 
 
 def mirror_sessions(cluster: Cluster) -> None:
-    cluster.request("PUT", "policies/%2f/mqtt", {"pattern": f"^{QUEUE_PREFIX}", "definition": MIRRORED})
+    """Leveret mirrors them by default. RabbitMQ and a baseline get a policy."""
+    if cluster.name != LEVERET:
+        cluster.request("PUT", "policies/%2f/mqtt", {"pattern": f"^{QUEUE_PREFIX}", "definition": MIRRORED})
 
 
-def connect_publishers(reactor: Reactor, cluster: Cluster, count: int) -> list[Client]:
-    publishers = [Client(reactor, port_of(cluster, each), b"publisher-%d" % each) for each in range(count)]
+def connect_publishers(reactor: Reactor, cluster: Cluster, count: int, qos: int = 1) -> list[Client]:
+    """Those with QoS 2 have persistent sessions, which store their packet ids."""
+    publishers = [
+        Client(reactor, port_of(cluster, each), b"publisher-%d" % each, is_persistent=qos == 2, qos=qos)
+        for each in range(count)
+    ]
     reactor.run_until(lambda: all(each.is_ready for each in publishers))
     return publishers
 
@@ -50,40 +57,42 @@ def encode_number(number: int) -> bytes:
 class Telemetry:
     """Sends from the publishers of each node to a persistent session on the next. Each message must arrive once."""
 
-    def __init__(self, reactor: Reactor, cluster: Cluster) -> None:
+    def __init__(self, reactor: Reactor, cluster: Cluster, qos: int = 1) -> None:
         self.reactor = reactor
-        self.cluster = cluster
+        self.cpu_seconds: Callable[[], float] = cluster.cpu_seconds
+        self.site = b"site" if qos == 1 else b"meter"
         self.sent = 0
         self.undelivered: set[bytes] = set()
         for node in range(NODES):
-            session = Client(reactor, port_of(cluster, node + 1), b"app-%d" % node, b"site/%d/+" % node, True)
+            name, topic_filter = b"%b-%d" % (self.site, node), b"%b/%d/+" % (self.site, node)
+            session = Client(reactor, port_of(cluster, node + 1), name, topic_filter, is_persistent=True, qos=qos)
             session.on_message = lambda topic, payload: self.undelivered.remove(payload)
-        self.publishers = connect_publishers(reactor, cluster, 100)
+        self.publishers = connect_publishers(reactor, cluster, 100, qos)
         reactor.run_until(lambda: all(each.is_ready for each in reactor.clients.values()))
-        await_mirrors(cluster, QUEUE_PREFIX, NODES)
+        await_mirrors(cluster, QUEUE_PREFIX + self.site.decode(), NODES)
 
     def publish(self, publisher: int) -> None:
         payload = encode_number(self.sent)
         self.sent += 1
         self.undelivered.add(payload)
-        self.publishers[publisher].publish(b"site/%d/%d" % (publisher % NODES, publisher), payload)
+        self.publishers[publisher].publish(b"%b/%d/%d" % (self.site, publisher % NODES, publisher), payload)
 
     def drain(self) -> None:
         self.reactor.run_until(lambda: not self.undelivered and not any(each.unacked for each in self.publishers))
 
     def saturate(self, seconds: int) -> Samples:
-        start, cpu_before, self.sent = time.monotonic(), self.cluster.cpu_seconds(), 0
+        start, cpu_before, self.sent = time.monotonic(), self.cpu_seconds(), 0
         while time.monotonic() - start < seconds:
             unacked = sum(len(each.unacked) for each in self.publishers[:NODES])
             for _ in range(MAX_IN_FLIGHT - max(unacked, len(self.undelivered))):
                 self.publish(self.sent % NODES)
             self.reactor.poll()
         self.drain()
-        yield [1e6 * (self.cluster.cpu_seconds() - cpu_before) / self.sent]
+        yield [1e6 * (self.cpu_seconds() - cpu_before) / self.sent]
         yield [self.sent / (time.monotonic() - start)]
 
     def stream(self, publishers: int, seconds: int) -> Sample:
-        start, cpu_before = time.monotonic(), self.cluster.cpu_seconds()
+        start, cpu_before = time.monotonic(), self.cpu_seconds()
         for number in range(RATE * seconds):
             time.sleep(max(0, start + number / RATE - time.monotonic()))
             self.publish(number % publishers)
@@ -91,7 +100,7 @@ class Telemetry:
         self.drain()
         if time.monotonic() - start > seconds + MAX_LAG_MILLIS / 1000:
             return FALLS_BEHIND
-        return [1e6 * (self.cluster.cpu_seconds() - cpu_before) / (RATE * seconds)]
+        return [1e6 * (self.cpu_seconds() - cpu_before) / (RATE * seconds)]
 
 
 def messages(cluster: Cluster, turns: int) -> Samples:
@@ -103,6 +112,44 @@ def messages(cluster: Cluster, turns: int) -> Samples:
             yield from telemetry.saturate(TURN_SECONDS)
             yield telemetry.stream(1, TURN_SECONDS)
             yield telemetry.stream(len(telemetry.publishers), TURN_SECONDS)
+    if cluster.name != LEVERET:
+        yield from [NOT_APPLICABLE] * 2 * turns
+        return
+    with closing(Reactor()) as reactor:
+        telemetry = Telemetry(reactor, cluster, qos=2)
+        list(telemetry.saturate(WARM_UP_SECONDS))
+        for _ in range(turns):
+            yield from telemetry.saturate(TURN_SECONDS)
+
+
+def subscribe_hub(reactor: Reactor, cluster: Cluster, name: bytes, filters_per_packet: int) -> Sample:
+    """Returns the seconds until the last SUBACK. The hub stays connected, so that no deletion disturbs the next."""
+    hub = Client(reactor, port_of(cluster, 1), name)
+    reactor.run_until(lambda: hub.is_ready)
+    filters = [b"%b/entity-%d/state" % (name, each) for each in range(FILTERS)]
+    start = time.monotonic()
+    for first in range(0, FILTERS, filters_per_packet):
+        hub.subscribe(filters[first : first + filters_per_packet])
+    reactor.run_until(lambda: not hub.unacked)
+    seconds = time.monotonic() - start
+    missing = set(filters[::100])
+    hub.on_message = lambda topic, payload: missing.remove(topic)
+    for topic in list(missing):
+        hub.publish(topic, b"on")
+    reactor.run_until(lambda: not missing and not hub.unacked)
+    return [seconds]
+
+
+def subscriptions(cluster: Cluster, turns: int) -> Samples:
+    with closing(Reactor()) as reactor:
+        for turn in range(turns):
+            yield subscribe_hub(reactor, cluster, b"single-%d" % turn, 1)
+            yield subscribe_hub(reactor, cluster, b"packed-%d" % turn, FILTERS_PER_PACKET)
+
+
+def open_device(reactor: Reactor, cluster: Cluster, number: int, node: int, is_persistent: bool) -> Client:
+    name = b"device-%d" % number
+    return Client(reactor, port_of(cluster, node), name, name + b"/command", is_persistent, name + b"/status")
 
 
 class Fleet:
@@ -117,9 +164,7 @@ class Fleet:
         self.next_probe = 0.0
 
     def open(self, number: int, node: int) -> Client:
-        name = b"device-%d" % number
-        port = port_of(self.cluster, node)
-        device = Client(self.reactor, port, name, name + b"/command", self.is_persistent, name + b"/status")
+        device = open_device(self.reactor, self.cluster, number, node, self.is_persistent)
         device.may_be_refused = True
         return device
 

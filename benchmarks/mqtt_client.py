@@ -1,13 +1,14 @@
-"""An MQTT 3.1.1 client with only QoS 1, cheap enough to share two cores with the brokers."""
+"""An MQTT 3.1.1 client with QoS 1 and 2, cheap enough to share two cores with the brokers."""
 
 import select
 import socket
 import struct
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 
 CONNECT, CONNACK, PUBLISH, PUBACK, SUBSCRIBE, SUBACK = 0x10, 0x20, 0x30, 0x40, 0x82, 0x90
-QOS_1, RETAIN = 0x02, 0x01
+PUBREC, PUBREL, PUBCOMP = 0x50, 0x62, 0x70
+RETAIN = 0x01
 CLEAN_SESSION, RETAINED_QOS_1_WILL, CREDENTIALS = 0x02, 0x2C, 0xC0
 KEEP_ALIVE_SECONDS = 600
 MAX_PACKET_ID = 65535
@@ -64,10 +65,12 @@ class Client:
         topic_filter: bytes = b"",
         is_persistent: bool = False,
         will_topic: bytes = b"",
+        qos: int = 1,
     ) -> None:
         self.reactor = reactor
         self.client_id = client_id
         self.topic_filter = topic_filter
+        self.qos = qos
         self.is_ready = self.is_resumed = self.is_closed = False
         self.may_be_refused = False
         self.packet_id = 0
@@ -87,10 +90,16 @@ class Client:
         will = [will_topic, b"offline"] if will_topic else []
         self.send(CONNECT, header + encode_strings(client_id, *will, b"guest", b"guest"))
 
-    def publish(self, topic: bytes, payload: bytes, flags: int = 0) -> None:
+    def next_id(self) -> bytes:
         self.packet_id = self.packet_id % MAX_PACKET_ID + 1
         self.unacked.add(self.packet_id)
-        self.send(PUBLISH | QOS_1 | flags, len(topic).to_bytes(2) + topic + self.packet_id.to_bytes(2) + payload)
+        return self.packet_id.to_bytes(2)
+
+    def publish(self, topic: bytes, payload: bytes, flags: int = 0) -> None:
+        self.send(PUBLISH | self.qos << 1 | flags, len(topic).to_bytes(2) + topic + self.next_id() + payload)
+
+    def subscribe(self, filters: Iterable[bytes]) -> None:
+        self.send(SUBSCRIBE, self.next_id() + b"".join(encode_strings(each) + bytes([self.qos]) for each in filters))
 
     def send(self, header: int, content: bytes) -> None:
         self.output.append(header)
@@ -123,17 +132,20 @@ class Client:
         self.input = data[start:]
 
     def on_packet(self, header: int, content: bytes) -> None:
-        if header == PUBACK:
+        if header in (PUBACK, PUBCOMP):
             self.unacked.remove(int.from_bytes(content))
-        elif header & 0xF6 == PUBLISH | QOS_1:
+        elif header & 0xF6 == PUBLISH | self.qos << 1:
             topic_end = 2 + int.from_bytes(content[:2])
-            self.send(PUBACK, content[topic_end : topic_end + 2])
+            self.send(PUBACK if self.qos == 1 else PUBREC, content[topic_end : topic_end + 2])
             self.on_message(content[2:topic_end], content[topic_end + 2 :])
+        elif header in (PUBREC, PUBREL):
+            self.send(PUBREL if header == PUBREC else PUBCOMP, content)
         elif header == CONNACK and content[1] == 0:
             self.is_resumed, self.is_ready = bool(content[0]), not self.topic_filter
             if self.topic_filter:
-                self.send(SUBSCRIBE, b"\0\1" + encode_strings(self.topic_filter) + b"\1")
-        elif header == SUBACK and content == b"\0\1\1":
+                self.subscribe([self.topic_filter])
+        elif header == SUBACK and set(content[2:]) == {self.qos}:
+            self.unacked.remove(int.from_bytes(content[:2]))
             self.is_ready = True
         else:
             self.on_failure(f"unexpected packet {header:#x} {content[:40]!r}")

@@ -21,24 +21,24 @@ import tables
 from install import Broker
 from network import Namespace
 from sections import OUTPUT, START_INTERVAL_SECONDS, Comparison, print_progress
-from tables import CHECKOUT, SECTIONS, Results, Section
+from tables import BASELINE, CHECKOUT, MQTT_SECTIONS, SECTIONS, Results, Section
 
-BASELINE = "Baseline"
 BASELINE_SECTIONS = ("startup", "saturation", "failover")
 REPEATED_ROWS = {
     "saturation": "warm CPU",
     "everyday": "the steady publisher",
     "rates": "each row",
-    "mqtt": "messages",
+    "mqtt_messages": "each row",
+    "mqtt_subscriptions": "each row",
 }
 # Failover gets its own clusters, so that the baseline, which skips sections, is as warm as the others.
-SEPARATE_SECTIONS = ("failover", "mqtt")
+SEPARATE_SECTIONS = ("failover", *MQTT_SECTIONS)
 
 
 def parse_options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
-    add("sections", nargs="*", metavar="SECTION", help=f"any of {', '.join(SECTIONS)} (default: all)")
+    add("sections", nargs="*", metavar="SECTION", help=f"any of {', '.join(SECTIONS)}, or mqtt (default: all)")
     add("--rounds", type=int, default=1, help="repetitions of everything, each on new clusters (default: 1)")
     add("--turns", type=int, default=3, help="repetitions of the short measurements within a round (default: 3)")
     add("--baseline", type=Path, metavar="CHECKOUT", help="another built Leveret, whose results are only printed")
@@ -47,6 +47,7 @@ def parse_options() -> argparse.Namespace:
     add("--no-build", action="store_true", help="use the jars that this checkout already has")
     add("--install-only", action="store_true", help="download, build and prepare, but do not measure")
     options = parser.parse_args()
+    options.sections = [name for each in options.sections for name in (MQTT_SECTIONS if each == "mqtt" else [each])]
     if unknown := [each for each in options.sections if each not in SECTIONS]:
         parser.error(f"unknown section '{unknown[0]}'; choose from {', '.join(SECTIONS)}")
     if min(options.rounds, options.turns) < 1:
@@ -58,12 +59,18 @@ def parse_options() -> argparse.Namespace:
     return options
 
 
+def is_only_mqtt(options: argparse.Namespace) -> bool:
+    """Such a run needs neither PerfTest nor RabbitMQ 4."""
+    return set(options.sections) <= set(MQTT_SECTIONS)
+
+
 def install_brokers(options: argparse.Namespace) -> list[Broker]:
     brokers = []
     if not options.no_rabbitmq:
         print_progress("Installing RabbitMQ")
         brokers.append(install.install_rabbitmq(tables.RABBITMQ_3, 7672, is_quorum=False))
-        brokers.append(install.install_rabbitmq(tables.RABBITMQ_4, 7682, is_quorum=True))
+        if not is_only_mqtt(options):
+            brokers.append(install.install_rabbitmq(tables.RABBITMQ_4, 7682, is_quorum=True))
     if options.baseline:
         print_progress("Preparing the baseline")
         brokers.append(install.install_leveret(BASELINE, 6200, options.baseline.resolve()))
@@ -115,7 +122,7 @@ def measure(
         for group in filter(None, groups):
             members = brokers_of(group[0], brokers)
             with closing(Comparison(members, class_path, options.turns, namespace)) as comparison:
-                if "mqtt" not in group:  # it starts a cluster for each scenario
+                if group[0] not in MQTT_SECTIONS:  # it starts a cluster for each scenario
                     comparison.start(members, START_INTERVAL_SECONDS if "startup" in group else 0)
                 for index, name in enumerate(group):
                     print_progress(f"Section {name}, round {round_number} of {options.rounds}")
@@ -135,8 +142,10 @@ def measure(
 def main() -> int:
     options = parse_options()
     try:
-        print_progress("Installing PerfTest")
-        class_path = install.install_perf_test()
+        class_path = ""
+        if not is_only_mqtt(options):
+            print_progress("Installing PerfTest")
+            class_path = install.install_perf_test()
         brokers = install_brokers(options)
     except (OSError, subprocess.CalledProcessError) as error:
         sys.exit(f"The installation failed: {error}")

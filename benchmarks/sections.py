@@ -216,16 +216,25 @@ class Comparison:
             else:
                 self.measure(rows, partial(scenarios.pause, fault=fault), clean_up=False)
 
-    def run_mqtt(self) -> None:
-        brokers = [each.with_environment("MQTT=true") for each in self.brokers]
-        for broker in brokers:
-            self.measure_alone(broker, tables.MQTT_MESSAGES * self.turns, partial(mqtt.messages, turns=self.turns))
+    def mqtt_brokers(self) -> list[Broker]:
+        return [each.with_environment("MQTT=true") for each in self.brokers]
+
+    def run_mqtt_messages(self) -> None:
+        rows = tables.MQTT_MESSAGES * self.turns + tables.MQTT_QOS_2 * self.turns
+        for broker in self.mqtt_brokers():
+            self.measure_alone(broker, rows, partial(mqtt.messages, turns=self.turns))
+
+    def run_mqtt_subscriptions(self) -> None:
+        rows = tables.MQTT_SUBSCRIPTIONS * self.turns
+        for broker in self.mqtt_brokers():
+            self.measure_alone(broker, rows, partial(mqtt.subscriptions, turns=self.turns))
+
+    def run_mqtt_devices(self) -> None:
         for rows, is_persistent in (tables.MQTT_CLEAN, False), (tables.MQTT_PERSISTENT, True):
-            for broker in brokers:
+            for broker in self.mqtt_brokers():
                 self.measure_alone(broker, rows, partial(mqtt.storms, is_persistent=is_persistent, log=log_of(broker)))
-        rows = tables.MQTT_RETAINED
-        for broker in brokers:
-            if broker.name == tables.LEVERET:
-                self.measure_alone(broker.with_environment("LEVERET_JAVA_OPTS=-Xmx256m"), rows, mqtt.retained)
-            else:
-                self.record(broker.name, rows, [scenarios.NOT_APPLICABLE] * len(rows))
+
+    def run_mqtt_retained(self) -> None:
+        for broker in self.mqtt_brokers():
+            small = broker.with_environment("LEVERET_JAVA_OPTS=-Xmx256m")
+            self.measure_alone(small, tables.MQTT_RETAINED, mqtt.retained)

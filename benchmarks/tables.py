@@ -14,6 +14,7 @@ import chart
 CHECKOUT = Path(__file__).resolve().parent.parent
 RESULTS = CHECKOUT / "benchmarks/results.json"
 BROKERS = RABBITMQ_3, RABBITMQ_4, LEVERET = "RabbitMQ 3.13.7", "RabbitMQ 4.2.5", "Leveret"
+BASELINE = "Baseline"  # another checkout, whose results are not stored
 FAILED, TIMED_OUT, NOT_MEASURED = "failed", "timed out", "not measured"
 
 # The values of one cell in one turn, or the reason why there are none.
@@ -98,6 +99,11 @@ MQTT_MESSAGES = [
     Row("1,000/s from one publisher: CPU per message", "µs"),
     Row("1,000/s from 100 publishers: CPU per message", "µs"),
 ]
+MQTT_QOS_2 = [
+    Row("Saturation with QoS 2: CPU per message", "µs"),
+    Row("Saturation with QoS 2: messages per second (higher is better)", ""),
+]
+MQTT_SUBSCRIPTIONS = [Row("3,000 subscriptions in 3,000 packets", "s"), Row("The same in six packets", "s")]
 MQTT_CLEAN, MQTT_PERSISTENT = (
     [
         Row(f"{kind} sessions: 10,000 new devices connect and subscribe", "s"),
@@ -125,12 +131,18 @@ SECTIONS = {
     "services": [row for rows in SERVICES.values() for row in rows],
     "network": [SMALL_BATCHES, *BACKLOG, *LARGE_MESSAGES],
     "failover": PAUSES,
-    "mqtt": [*MQTT_MESSAGES, *MQTT_CLEAN, *MQTT_PERSISTENT, *MQTT_RETAINED],
+    "mqtt_messages": [*MQTT_MESSAGES, *MQTT_QOS_2],
+    "mqtt_subscriptions": MQTT_SUBSCRIPTIONS,
+    "mqtt_devices": [*MQTT_CLEAN, *MQTT_PERSISTENT],
+    "mqtt_retained": MQTT_RETAINED,
 }
+MQTT_SECTIONS = [each for each in SECTIONS if each.startswith("mqtt_")]
 
 
 def columns_of(section: str) -> Sequence[str]:
-    return (RABBITMQ_3, LEVERET) if section == "mqtt" else BROKERS
+    if section == "mqtt_retained":
+        return (LEVERET,)
+    return (RABBITMQ_3, LEVERET) if section in MQTT_SECTIONS else BROKERS
 
 
 def load(path: Path = RESULTS) -> Results:
