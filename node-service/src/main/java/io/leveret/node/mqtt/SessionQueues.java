@@ -161,9 +161,9 @@ final class SessionQueues {
      * Returns the update that takes the session's bindings to their state after the changes. A subscription that a later
      * change replaces still gets its queues.
      */
-    TopologyUpdate plan(List<SubscriptionBatch.Change> changes, DefinitionsImage image) {
+    TopologyUpdate plan(List<SubscriptionChange> changes, DefinitionsImage image) {
         Plan plan = new Plan(image);
-        for (SubscriptionBatch.Change change : changes) {
+        for (SubscriptionChange change : changes) {
             TopicSubscription subscription = change.subscription();
             BindingDefinition own = change.isRemoval() || !usesOwnQueue(subscription) ? null : ownBinding(subscription);
             if (own != null && change.isFinal()) {

@@ -53,17 +53,10 @@ final class SubscriptionBatch {
     private int filterCount;
     private int backendWaits;
 
-    /**
-     * A granted or removed subscription.
-     *
-     * @param isFinal whether no later change of the batch has the same key
-     */
-    record Change(TopicSubscription subscription, boolean isRemoval, boolean isRetainedDue, boolean isFinal) {}
-
     private static final class Request {
         private final Packet packet;
         private final int[] codes;
-        private final List<Change> changes = new ArrayList<>(1);
+        private final List<SubscriptionChange> changes = new ArrayList<>(1);
         private int evaluatedCount;
         private @Nullable MqttException denial;
 
@@ -114,7 +107,7 @@ final class SubscriptionBatch {
                 current = null;
                 hasCapacity = tryAccept(request)
                         && request.changes.stream()
-                                .noneMatch(change -> !change.isRemoval && endsBatch.test(change.subscription));
+                                .noneMatch(change -> !change.isRemoval() && endsBatch.test(change.subscription()));
             }
         } catch (AuthorizationPendingException pending) {
             backendWaits++;
@@ -183,7 +176,8 @@ final class SubscriptionBatch {
             case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> isNew;
             case DONT_SEND_AT_SUBSCRIBE -> false;
         };
-        request.changes.add(new Change(subscription, false, wantsRetained && !subscription.isShared(), true));
+        boolean isRetainedDue = wantsRetained && !subscription.isShared();
+        request.changes.add(new SubscriptionChange(subscription, false, isRetainedDue, true));
         return subscription.qos();
     }
 
@@ -227,7 +221,7 @@ final class SubscriptionBatch {
         if (exists) {
             isSubscribed.put(filter.key(), false);
             subscriptionCount--;
-            request.changes.add(new Change(filter, true, false, true));
+            request.changes.add(new SubscriptionChange(filter, true, false, true));
         }
         return exists;
     }
@@ -242,19 +236,19 @@ final class SubscriptionBatch {
     }
 
     /** Returns the changes of the accepted packets, in order. A removal cancels the filter's retained messages. */
-    List<Change> changes() {
-        List<Change> changes = new ArrayList<>(filterCount);
+    List<SubscriptionChange> changes() {
+        List<SubscriptionChange> changes = new ArrayList<>(filterCount);
         accepted.forEach(request -> changes.addAll(request.changes));
         Set<String> changedLater = new HashSet<>();
         Set<String> removedLater = new HashSet<>();
         for (int i = changes.size() - 1; i >= 0; i--) {
-            Change change = changes.get(i);
-            String key = change.subscription.key();
+            SubscriptionChange change = changes.get(i);
+            String key = change.subscription().key();
             if (!changedLater.add(key)) {
-                boolean isRetainedDue = change.isRetainedDue && !removedLater.contains(key);
-                changes.set(i, new Change(change.subscription, change.isRemoval, isRetainedDue, false));
+                boolean isRetainedDue = change.isRetainedDue() && !removedLater.contains(key);
+                changes.set(i, new SubscriptionChange(change.subscription(), change.isRemoval(), isRetainedDue, false));
             }
-            if (change.isRemoval) {
+            if (change.isRemoval()) {
                 removedLater.add(key);
             }
         }

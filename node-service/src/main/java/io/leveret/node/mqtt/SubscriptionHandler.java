@@ -2,7 +2,6 @@ package io.leveret.node.mqtt;
 
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.clients.ClientLogin;
-import io.leveret.node.mqtt.SubscriptionBatch.Change;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -164,7 +163,7 @@ final class SubscriptionHandler {
     }
 
     /** Applies the changes of a batch. If it grants a subscription, live messages stay paused afterwards. */
-    private void apply(List<Change> changes, Runnable onApplied, @Nullable Runnable onRefused) {
+    private void apply(List<SubscriptionChange> changes, Runnable onApplied, @Nullable Runnable onRefused) {
         List<TopicSubscription> granted = select(changes, change -> !change.isRemoval());
         List<Integer> newQosLevels = granted.stream()
                 .filter(this::isFirstUse)
@@ -175,7 +174,7 @@ final class SubscriptionHandler {
             deliveries.setPaused(true);
         }
         RetainedSender.Batch retained = deliveries.retained().newBatch();
-        select(changes, Change::isRetainedDue).forEach(due -> retained.add(due, table.get(due.key())));
+        select(changes, SubscriptionChange::isRetainedDue).forEach(due -> retained.add(due, table.get(due.key())));
         List<TopicSubscription> added = select(changes, change -> change.isFinal() && !change.isRemoval());
         List<TopicSubscription> removed = select(changes, change -> change.isFinal() && change.isRemoval());
         Runnable onCommitted = () -> session.runFirst(List.of(
@@ -183,7 +182,7 @@ final class SubscriptionHandler {
                 () -> added.forEach(table::put),
                 () -> runForEach(newQosLevels, this::checkAndConsume),
                 () -> runForEach(shared(added), deliveries::consumeShared),
-                () -> queues.updateSharedExpiry(shared(select(changes, Change::isFinal))),
+                () -> queues.updateSharedExpiry(shared(select(changes, SubscriptionChange::isFinal))),
                 retained::afterBinding,
                 onApplied));
         session.runFirst(List.of(
@@ -222,8 +221,9 @@ final class SubscriptionHandler {
         }
     }
 
-    private static List<TopicSubscription> select(List<Change> changes, Predicate<Change> condition) {
-        return changes.stream().filter(condition).map(Change::subscription).toList();
+    private static List<TopicSubscription> select(
+            List<SubscriptionChange> changes, Predicate<SubscriptionChange> condition) {
+        return changes.stream().filter(condition).map(SubscriptionChange::subscription).toList();
     }
 
     private static List<TopicSubscription> shared(List<TopicSubscription> subscriptions) {
