@@ -108,20 +108,15 @@ record ConnectOptions(
         return expirySeconds > 0;
     }
 
-    /** QoS 2 needs packet ids, which end with the connection. */
-    int maxQos() {
-        return isPersistent() ? 1 : 2;
-    }
-
     /** QoS 2 needs packet ids that last as long as the session. */
-    int maxPublishQos() {
+    int maxQos() {
         return isPersistent() && !canStoreState ? 1 : 2;
     }
 
     /** Enforces the maximum QoS for MQTT 5. Earlier versions cannot learn it. */
     void checkPublishQos(int qos) {
         MqttException.check(
-                !isV5() || qos <= maxPublishQos(),
+                !isV5() || qos <= maxQos(),
                 Reason.QOS_NOT_SUPPORTED,
                 "QoS 2 needs a session expiry of 0 until all nodes are upgraded");
     }

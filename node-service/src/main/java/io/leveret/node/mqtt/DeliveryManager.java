@@ -36,6 +36,8 @@ final class DeliveryManager implements RetainedSender.Host {
     private final RetainedSender retained;
     private @Nullable Cancellable timeoutCheck;
     private @Nullable QueueConsumer opening;
+    private int sharedCount;
+    private boolean isStarted;
     private boolean isPaused = true;
 
     /** The consumer of one queue, whose name is also its tag. */
@@ -43,6 +45,7 @@ final class DeliveryManager implements RetainedSender.Host {
         private final String queue;
         private final int qos;
         private final @Nullable String sharedKey;
+        private final OutboundDelivery.Source source;
         private final boolean isNoAck;
         private boolean isHeld = true;
 
@@ -50,6 +53,7 @@ final class DeliveryManager implements RetainedSender.Host {
             this.queue = queue;
             this.qos = qos;
             this.sharedKey = sharedKey;
+            source = writer.sourceFor(qos, sharedKey == null ? null : queue);
             // Only an unsettled message can be rejected, and so counted, if it is too large for the client.
             // A persistent session must get back what a connection has held, but not written.
             isNoAck = qos == 0
@@ -85,13 +89,18 @@ final class DeliveryManager implements RetainedSender.Host {
             List<TopicSubscription> matches = sharedKey == null
                     ? subscriptions.match(message.routingKey(), qos)
                     : List.of(requireNonNull(subscriptions.get(sharedKey)));
-            writer.writeLive(isNoAck ? PublishWriter.NO_TAG : tag, isRedelivered, message, qos, matches);
+            writer.writeLive(source, isNoAck ? PublishWriter.NO_TAG : tag, id, isRedelivered, message, matches);
             if (qos > 0) {
                 scheduleTimeoutCheck();
-                if (freeSlots() == 0) {
-                    updateHolds();
-                }
             }
+            if (writer.isBlocked(qos) || (qos > 0 && freeSlots() == 0)) {
+                updateHolds();
+            }
+        }
+
+        @Override
+        public boolean needsExactRedeliveredFlag() {
+            return true;
         }
 
         @Override
@@ -101,11 +110,19 @@ final class DeliveryManager implements RetainedSender.Host {
 
         void updateHold() {
             boolean awaitsRetained = sharedKey == null ? retained.isHolding(qos) : retained.isSending();
-            boolean mustHold = isPaused || awaitsRetained || (qos > 0 && freeSlots() == 0);
+            boolean mustHold = isPaused || awaitsRetained || writer.isBlocked(qos) || mustYield();
             if (mustHold != isHeld) {
                 isHeld = mustHold;
                 consumers.setHeld(queue, mustHold);
             }
+        }
+
+        /**
+         * Whether the consumer waits for a free slot, so that shared subscriptions get their turn. Without them it need
+         * not, and so the writer sees the redeliveries of the messages in flight after a failover.
+         */
+        private boolean mustYield() {
+            return qos > 0 && sharedCount > 0 && freeSlots() == 0;
         }
     }
 
@@ -119,7 +136,7 @@ final class DeliveryManager implements RetainedSender.Host {
         this.consumers = consumers;
         this.subscriptions = subscriptions;
         this.settleTimeoutMillis = settleTimeoutMillis;
-        writer = new PublishWriter(session, consumers, out);
+        writer = new PublishWriter(session, consumers, out, this::advance);
         retained = new RetainedSender(session, subscriptions, writer, this);
     }
 
@@ -155,6 +172,7 @@ final class DeliveryManager implements RetainedSender.Host {
                 new ChannelConsumers.ConsumeRequest(consumer.queue, consumer.queue, consumer.isNoAck, false, Map.of()),
                 tag -> {
                     active.add(consumer);
+                    sharedCount += consumer.sharedKey == null ? 0 : 1;
                     consumer.updateHold();
                 });
     }
@@ -172,7 +190,7 @@ final class DeliveryManager implements RetainedSender.Host {
     void onUnsubscribed(TopicSubscription subscription) {
         retained.onUnsubscribed(subscription);
         if (subscription.isShared()) {
-            active.removeIf(consumer -> subscription.key().equals(consumer.sharedKey));
+            sharedCount -= active.removeIf(consumer -> subscription.key().equals(consumer.sharedKey)) ? 1 : 0;
             consumers.cancel(subscription.sharedQueue(), () -> {});
         }
         advance();
@@ -181,6 +199,10 @@ final class DeliveryManager implements RetainedSender.Host {
     /** Withholds live messages until the CONNACK or SUBACK has been sent. */
     void setPaused(boolean paused) {
         isPaused = paused;
+        if (!paused && !isStarted && session.isOpen()) {
+            isStarted = true;
+            writer.start(!active.isEmpty());
+        }
         advance();
     }
 
@@ -211,7 +233,7 @@ final class DeliveryManager implements RetainedSender.Host {
 
     @Override
     public int freeSlots() {
-        return session.options().receiveMaximum() - writer.inFlightCount();
+        return writer.isStoreFull() ? 0 : Math.max(0, session.options().receiveMaximum() - writer.inFlightCount());
     }
 
     /** Runs a timer only while deliveries are unacknowledged, because most devices are idle. */
@@ -236,6 +258,7 @@ final class DeliveryManager implements RetainedSender.Host {
     /** Closes the consumers, which requeues their unacknowledged messages. */
     void close() {
         retained.close();
+        writer.close();
         if (timeoutCheck != null) {
             timeoutCheck.cancel();
         }

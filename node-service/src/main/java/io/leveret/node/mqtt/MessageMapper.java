@@ -10,6 +10,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.MessagePropertiesBuilder;
 import io.leveret.node.broker.message.Property;
+import io.leveret.node.broker.message.PublishQosHeader;
 import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.runtime.NodeClock;
 import io.netty.handler.codec.mqtt.MqttProperties;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Maps the flags and properties of a PUBLISH to AMQP properties and back, as RabbitMQ does. Whatever that mapping would lose travels in {@code x-mqtt-} headers. Deterministic. */
 final class MessageMapper {
     private static final String PREFIX = "x-mqtt-";
-    private static final String QOS = PREFIX + "publish-qos";
+    private static final String QOS = PublishQosHeader.NAME;
     private static final String RETAIN = PREFIX + "retain";
     private static final String PAYLOAD_FORMAT = PREFIX + "payload-format";
     private static final String CONTENT_TYPE = PREFIX + "content-type";

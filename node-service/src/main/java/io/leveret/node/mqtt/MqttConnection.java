@@ -261,8 +261,8 @@ final class MqttConnection extends ClientConnection
         boolean mayResend = accepted.isPersistent() || !accepted.isCleanStart();
         int aliases = mayResend ? config.maxResumableTopicAliases() : config.maxTopicAliases();
         properties.putByte(MqttProperties.TOPIC_ALIAS_MAXIMUM).putShort(aliases);
-        if (accepted.maxPublishQos() < 2) {
-            properties.putByte(MqttProperties.MAXIMUM_QOS).putByte(accepted.maxPublishQos());
+        if (accepted.maxQos() < 2) {
+            properties.putByte(MqttProperties.MAXIMUM_QOS).putByte(accepted.maxQos());
         }
         if (isIdAssigned) {
             properties.putByte(MqttProperties.ASSIGNED_CLIENT_IDENTIFIER).putString(accepted.clientId());

@@ -1,65 +1,135 @@
 package io.leveret.node.mqtt;
 
+import static java.util.Objects.requireNonNull;
+
 import io.leveret.node.broker.message.Message;
+import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.TopicMapping;
+import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.clients.ClientLogin;
 import io.leveret.node.clients.channel.ChannelConsumers;
+import io.leveret.node.mqtt.OutboundDelivery.Reference;
+import io.leveret.node.mqtt.OutboundDelivery.Source;
+import io.leveret.node.runtime.SerialExecutor;
 import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes PUBLISH packets, and tracks them until the client has acknowledged them. Used on the connection's event loop. The caller observes the client's receive maximum. */
-final class PublishWriter {
+/**
+ * Writes PUBLISH packets, and connects their {@link OutboundWindow} to the socket, the queues and the session's state.
+ * Used on the connection's event loop.
+ */
+final class PublishWriter implements OutboundWindow.Host {
     /** The delivery tag of a message that no queue needs to have settled. */
-    static final long NO_TAG = 0;
+    static final long NO_TAG = OutboundDelivery.NO_TAG;
 
     private static final Logger LOG = LoggerFactory.getLogger(PublishWriter.class);
     private static final int DUP_FLAG = 8;
     private static final int RETAIN_FLAG = 1;
-    /** Separates the first packet ids of successive connections. */
-    private static final long ID_SPREAD = 40_507;
 
     private final SessionContext session;
     private final ChannelConsumers consumers;
     private final PacketOutput out;
-    private final Map<Integer, InFlight> inFlight = new HashMap<>();
+    private final Runnable onProgress;
+    private final Source sessionQueue = new Source(1, null);
     private final Map<String, Integer> aliases = new HashMap<>();
-    private int lastPacketId;
+    /** Created on first use, because most devices receive nothing. */
+    private @Nullable OutboundWindow window;
+
+    private @Nullable SessionQueueClient queueClient;
+    private @Nullable QueueHandle queue;
+    private boolean isResumed;
+    private boolean isClosed;
     private boolean hasLoggedRejection;
 
-    private record InFlight(long tag, MqttMessageType expectedAck) {}
-
-    PublishWriter(SessionContext session, ChannelConsumers consumers, PacketOutput out) {
+    /** @param onProgress runs when a write or a queue's response may have made room for further messages */
+    PublishWriter(SessionContext session, ChannelConsumers consumers, PacketOutput out, Runnable onProgress) {
         this.session = session;
         this.consumers = consumers;
         this.out = out;
-        // A resumed client may still acknowledge the ids of its previous connection, which must not settle other
-        // messages.
-        lastPacketId = session.options().isCleanStart()
-                ? 0
-                : Math.floorMod(session.connection().owner().hashCode() * ID_SPREAD, ConnectOptions.MAX_PACKET_ID);
+        this.onProgress = onProgress;
+    }
+
+    /** Returns the source for a new consumer. */
+    Source sourceFor(int qos, @Nullable String sharedQueue) {
+        return qos == 1 && sharedQueue == null ? sessionQueue : new Source(qos, sharedQueue);
+    }
+
+    /** Resends what earlier connections have stored. Called once after the CONNACK, before any other write. */
+    void start(boolean hasQueues) {
+        Map<String, byte[]> records = session.ownership().state().takeRestored(OutboundRecord.PREFIX);
+        isResumed = hasQueues || !records.isEmpty();
+        if (!records.isEmpty()) {
+            // In a replicated vhost ids never repeat, and each cluster has its own incarnation of the queue.
+            boolean isReplicated = session.connection().vhost().epochBase() != 0;
+            OutboundWindow restored = window();
+            restored.restore(records, stored -> queue() != null && (isReplicated || stored == incarnation()));
+            if (queue() != null) {
+                queueClient().watch(restored::awaitedIds, departed -> runStep(() -> restored.onDeparted(departed)));
+            }
+        }
+    }
+
+    private OutboundWindow window() {
+        if (window == null) {
+            OutboundWindow.Settings settings = new OutboundWindow.Settings(
+                    session.options().receiveMaximum(),
+                    !isResumed && !session.options().isPersistent(),
+                    session.ownership().state().isDurable(),
+                    isResumed ? session.connection().owner().hashCode() | 1 : 0,
+                    session.connection().vhost().epochBase());
+            window = new OutboundWindow(this, settings, sessionQueue);
+        }
+        return window;
     }
 
     int inFlightCount() {
-        return inFlight.size();
+        return window == null ? 0 : window.inFlightCount();
+    }
+
+    /** Whether a consumer with this QoS must be held, because its next message would have to wait. */
+    boolean isBlocked(int queueQos) {
+        return window != null && (queueQos == 0 ? window.hasPendingRetained() : window.isBlocked());
+    }
+
+    /** Whether retained messages with QoS 1 or 2 must wait for the acks of earlier ones. */
+    boolean isStoreFull() {
+        return window != null && window.isStoreFull();
     }
 
     /** Writes a message from a queue. Without matches, as after an UNSUBSCRIBE, the queue's QoS applies. */
-    void writeLive(long tag, boolean isRedelivered, Message message, int queueQos, List<TopicSubscription> matches) {
-        int maxQos = matches.isEmpty() ? queueQos : -1;
+    void writeLive(
+            Source source,
+            long tag,
+            @Nullable MessageId id,
+            boolean isRedelivered,
+            Message message,
+            List<TopicSubscription> matches) {
+        if (window != null && source.qos > 0 && id != null && window.tryRebind(source, id, tag, message)) {
+            return;
+        }
+        int maxQos = matches.isEmpty() ? source.qos : -1;
         boolean keepsRetain = false;
+        List<Integer> subscriptionIds = List.of();
         for (TopicSubscription match : matches) {
             if (!match.hides(message.routingKey())) {
                 maxQos = Math.max(maxQos, match.qos());
                 keepsRetain |= match.isRetainAsPublished();
+                if (match.id() != 0) {
+                    subscriptionIds = subscriptionIds.isEmpty() ? new ArrayList<>(1) : subscriptionIds;
+                    subscriptionIds.add(match.id());
+                }
             }
         }
         if (maxQos < 0) {
@@ -67,86 +137,76 @@ final class PublishWriter {
             return;
         }
         int qos = MessageMapper.qos(message, maxQos);
-        int flags = (isRedelivered && qos > 0 ? DUP_FLAG : 0)
-                | (keepsRetain && MessageMapper.isRetained(message) ? RETAIN_FLAG : 0);
-        write(tag, message, qos, flags, matches, null);
-    }
-
-    void writeRetained(RetainedPage.Entry entry, TopicSubscription subscription) {
-        Message message = entry.message();
-        if (!subscription.hides(message.routingKey())) {
-            write(
-                    NO_TAG,
-                    message,
-                    MessageMapper.qos(message, subscription.qos()),
-                    RETAIN_FLAG,
-                    List.of(subscription),
-                    entry.expiresAtMillis());
+        OutboundDelivery delivery =
+                new OutboundDelivery(source, qos, keepsRetain && MessageMapper.isRetained(message), subscriptionIds);
+        if (source.qos == 0 && !isBlocked(0)) {
+            settle(tag, sendPublish(delivery, message) ? Settlement.ACK : Settlement.REJECT);
+        } else {
+            delivery.tag = tag;
+            delivery.messageId = id;
+            delivery.isDup = isRedelivered && qos > 0;
+            delivery.message = message;
+            window().offer(delivery);
         }
     }
 
-    private void write(
-            long tag,
-            Message message,
-            int qos,
-            int flags,
-            List<TopicSubscription> matches,
-            @Nullable Long expiresAtMillis) {
+    /** Writes a retained message. A persistent session stores one with QoS 1 or 2 during this call. */
+    void writeRetained(RetainedPage.Entry entry, TopicSubscription subscription) {
+        Message message = entry.message();
+        if (!subscription.hides(message.routingKey())) {
+            OutboundDelivery delivery = new OutboundDelivery(
+                    null,
+                    MessageMapper.qos(message, subscription.qos()),
+                    true,
+                    subscription.id() == 0 ? List.of() : List.of(subscription.id()));
+            delivery.expiresAtMillis = entry.expiresAtMillis();
+            delivery.message = message;
+            window().offer(delivery);
+        }
+    }
+
+    @Override
+    public boolean sendPublish(OutboundDelivery delivery, Message message) {
         String topic = session.config().topics().toTopic(message.routingKey());
         String error = TopicMapping.validateName(topic);
         if (error != null) {
-            reject(tag, topic, error);
-            return;
+            logRejection(topic, error);
+            return false;
         }
         int knownAlias = aliases.isEmpty() ? 0 : aliases.getOrDefault(topic, 0);
         int alias = knownAlias == 0 && aliases.size() < session.options().maxTopicAliases()
                 ? aliases.size() + 1
                 : knownAlias;
         PacketBuilder content = new PacketBuilder().putString(knownAlias == 0 ? topic : "");
-        if (qos > 0) {
-            content.putShort(nextPacketId());
+        if (delivery.qos > 0) {
+            content.putShort(delivery.packetId);
         }
         if (session.options().isV5()) {
             PacketBuilder properties = MessageMapper.toProperties(
                     message,
-                    expiresAtMillis,
+                    delivery.expiresAtMillis,
                     session.config(),
                     session.connection().clock());
-            for (TopicSubscription match : matches) {
-                if (match.id() != 0 && !match.hides(message.routingKey())) {
-                    properties.putByte(MqttProperties.SUBSCRIPTION_IDENTIFIER).putVarInt(match.id());
-                }
+            for (int id : delivery.subscriptionIds) {
+                properties.putByte(MqttProperties.SUBSCRIPTION_IDENTIFIER).putVarInt(id);
             }
             content.putProperties(
                     alias == 0
                             ? properties
                             : properties.putByte(MqttProperties.TOPIC_ALIAS).putShort(alias));
         }
-        if (!out.send(MqttMessageType.PUBLISH, flags | qos << 1, content, message.body())) {
-            reject(tag, topic, "it exceeds the client's maximum packet size");
-            return;
+        int flags = (delivery.isDup ? DUP_FLAG : 0) | delivery.qos << 1 | (delivery.hasRetainFlag ? RETAIN_FLAG : 0);
+        if (!out.send(MqttMessageType.PUBLISH, flags, content, message.body())) {
+            logRejection(topic, "it exceeds the client's maximum packet size");
+            return false;
         }
         if (alias != knownAlias) {
             aliases.put(topic, alias);
         }
-        if (qos == 0) {
-            settle(tag, Settlement.ACK);
-        } else {
-            inFlight.put(lastPacketId, new InFlight(tag, qos == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC));
-        }
+        return true;
     }
 
-    private int nextPacketId() {
-        if (inFlight.size() >= ConnectOptions.MAX_PACKET_ID) {
-            throw new IllegalStateException("all packet ids are in use");
-        }
-        do {
-            lastPacketId = lastPacketId % ConnectOptions.MAX_PACKET_ID + 1;
-        } while (inFlight.containsKey(lastPacketId));
-        return lastPacketId;
-    }
-
-    private void reject(long tag, String topic, String reason) {
+    private void logRejection(String topic, String reason) {
         if (!hasLoggedRejection) {
             hasLoggedRejection = true;
             LOG.warn(
@@ -155,33 +215,121 @@ final class PublishWriter {
                     ClientLogin.sanitizeForLog(topic),
                     reason);
         }
-        settle(tag, Settlement.REJECT);
     }
 
     /** Handles a PUBACK, PUBREC or PUBCOMP. Ignores an unknown packet id, which may belong to an earlier connection. */
     void onAck(Packet ack) {
-        InFlight delivery = inFlight.get(ack.id());
-        boolean isRefused = ack.type() != MqttMessageType.PUBCOMP
-                && ack.head().variableHeader() instanceof MqttPubReplyMessageVariableHeader reply
+        boolean isRefused = ack.head().variableHeader() instanceof MqttPubReplyMessageVariableHeader reply
                 && Byte.toUnsignedInt(reply.reasonCode()) >= Reason.UNSPECIFIED.code;
-        boolean needsRelease = ack.type() == MqttMessageType.PUBREC && !isRefused;
-        if (needsRelease) {
-            out.sendAck(MqttMessageType.PUBREL, ack.id(), 0);
-        }
-        if (delivery == null || delivery.expectedAck != ack.type()) {
-            return;
-        }
-        if (needsRelease) {
-            inFlight.put(ack.id(), new InFlight(delivery.tag, MqttMessageType.PUBCOMP));
-        } else {
-            inFlight.remove(ack.id());
-            settle(delivery.tag, isRefused ? Settlement.REJECT : Settlement.ACK);
+        if (!isClosed) {
+            switch (ack.type()) {
+                case PUBACK -> window().onPubAck(ack.id(), isRefused);
+                case PUBREC -> window().onPubRec(ack.id(), isRefused);
+                default -> window().onPubComp(ack.id());
+            }
         }
     }
 
-    private void settle(long tag, Settlement settlement) {
-        if (tag != NO_TAG) {
+    @Override
+    public void sendRelease(int packetId) {
+        out.sendAck(MqttMessageType.PUBREL, packetId, 0);
+    }
+
+    @Override
+    public void settle(long tag, @Nullable Settlement settlement) {
+        if (settlement == null) {
+            consumers.returnUndelivered(tag);
+        } else if (tag != NO_TAG) {
             consumers.settle(tag, false, settlement);
+        }
+    }
+
+    @Override
+    public void store(String key, byte @Nullable [] value, @Nullable Runnable onDurable) {
+        await(session.ownership().state().update(key, value), ignored -> {
+            if (onDurable != null) {
+                runStep(onDurable);
+            }
+        });
+    }
+
+    @Override
+    public void removeFromQueue(MessageId id, Runnable onRemoved) {
+        queueClient().remove(id, () -> runStep(onRemoved));
+    }
+
+    @Override
+    public void loadRetained(Reference reference, Consumer<@Nullable Message> onLoaded) {
+        loadRetained(reference, null, onLoaded);
+    }
+
+    /** Reads page by page, because a star in the routing key is a wildcard. */
+    private void loadRetained(Reference reference, @Nullable String after, Consumer<@Nullable Message> onLoaded) {
+        await(session.ownership().readRetained(reference.routingKey(), after, 1), page -> {
+            Message found = page.entries().stream()
+                    .map(RetainedPage.Entry::message)
+                    .filter(message -> OutboundRecord.referenceTo(message).equals(reference))
+                    .findFirst()
+                    .orElse(null);
+            if (found == null && page.next() != null) {
+                loadRetained(reference, page.next(), onLoaded);
+            } else {
+                runStep(() -> onLoaded.accept(found));
+            }
+        });
+    }
+
+    private <T> void await(CompletionStage<T> stage, Consumer<T> onSuccess) {
+        SerialExecutor executor = session.connection().executor();
+        stage.whenComplete((result, error) -> executor.execute(() -> {
+            if (!isClosed && error == null) {
+                onSuccess.accept(result);
+            } else if (!isClosed) {
+                session.fail(MqttException.of(error));
+            }
+        }));
+    }
+
+    private void runStep(Runnable step) {
+        if (!isClosed) {
+            step.run();
+            onProgress.run();
+        }
+    }
+
+    @Override
+    public long incarnation() {
+        QueueHandle handle = queue();
+        return handle == null ? 0 : handle.incarnation();
+    }
+
+    private @Nullable QueueHandle queue() {
+        if (queue == null) {
+            queue = consumers.queueOfConsumer(session.options().queue(1));
+        }
+        return queue;
+    }
+
+    private SessionQueueClient queueClient() {
+        if (queueClient == null) {
+            queueClient = new SessionQueueClient(
+                    requireNonNull(queue()),
+                    session.connection().executor(),
+                    ids -> consumers.discardHeld(session.options().queue(1), ids));
+        }
+        return queueClient;
+    }
+
+    /** Must be called before the consumers are closed. Idempotent. */
+    void close() {
+        if (!isClosed) {
+            isClosed = true;
+            if (window != null) {
+                window.close();
+            }
+            if (queueClient != null) {
+                queueClient.close();
+            }
         }
     }
 }

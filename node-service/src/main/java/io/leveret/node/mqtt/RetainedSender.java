@@ -331,6 +331,7 @@ final class RetainedSender {
             }
         } else if (capacity(readers) > 0
                 && leading.stream().noneMatch(RetainedCursor::hasNext)
+                && !writer.isBlocked(1)
                 && session.connection().sendBuffer().isWritable()) {
             transfer.read(readers, capacity(readers)).whenComplete((ignored, error) -> onCompleted(error));
         }

@@ -85,7 +85,8 @@ final class SubscriptionHandler {
     private void checkAndConsume(int qos) {
         session.withDefinitions(image -> {
             List<TopicSubscription> imported = queues.storedSubscriptions(image).stream()
-                    .filter(subscription -> subscription.qos() == qos && table.get(subscription.key()) == null)
+                    .filter(subscription -> Math.min(1, subscription.qos()) == qos
+                            && table.get(subscription.key()) == null)
                     .toList();
             session.runFirst(List.of(
                     () -> runForEach(imported, queues::checkSubscribe),

@@ -31,6 +31,9 @@ record TopicSubscription(
     private static final String NO_LOCAL = "no-local";
     private static final String RETAIN_AS_PUBLISHED = "retain-as-published";
     private static final String ID = "id";
+    /** Marks a subscription with QoS 2, which shares the queue for QoS 1. */
+    private static final String QOS = "x-mqtt-subscription-qos";
+
     private static final String GROUP = "x-mqtt-share-name";
 
     /** Returns a subscription with default options, or throws {@link MqttException} if the filter is invalid. */
@@ -75,9 +78,13 @@ record TopicSubscription(
                 binding.arguments().get(GROUP) instanceof String name && key.startsWith(prefix(name)) ? name : "";
         TopicSubscription stored = new TopicSubscription(
                 key.substring(prefix(group).length()), TopicMapping.filterOf(binding), group, qos, false, false, 0);
+        boolean isQos2 = qos == 1
+                && group.isEmpty()
+                && binding.arguments().get(QOS) instanceof Number granted
+                && granted.intValue() == 2;
         return stored.withOptions(
                 client,
-                qos,
+                isQos2 ? client.maxQos() : qos,
                 Boolean.TRUE.equals(options.get(NO_LOCAL)),
                 Boolean.TRUE.equals(options.get(RETAIN_AS_PUBLISHED)),
                 options.get(ID) instanceof Number id ? id.intValue() & MqttConfig.MAX_PACKET_BYTES : 0);
@@ -121,6 +128,9 @@ record TopicSubscription(
         }
         if (filter != null) {
             arguments.put(TopicMapping.FILTER_ARGUMENT, filter);
+        }
+        if (qos == 2) {
+            arguments.put(QOS, qos);
         }
         if (isShared()) {
             arguments.put(GROUP, group);

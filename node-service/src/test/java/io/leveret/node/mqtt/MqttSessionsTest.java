@@ -50,7 +50,7 @@ class MqttSessionsTest extends MqttFixture {
         MqttClient first = socket(level);
         assertThat(first.tryConnect("c", false, SESSION_EXPIRY.of(-1)).isSessionPresent())
                 .isFalse();
-        assertThat(first.subscribe("t", 2)).isEqualTo(1);
+        assertThat(first.subscribe("t", 2)).isEqualTo(2);
         first.publish("t", "unacked", 1);
         first.expect(Type.PUBLISH);
         first.disconnect();
@@ -126,7 +126,7 @@ class MqttSessionsTest extends MqttFixture {
     }
 
     @Test
-    void ignoresAckFromPreviousConnection() throws Exception {
+    void ackFromPreviousConnectionSettlesItsOwnMessage() throws Exception {
         MqttClient first = persistent("c", 600);
         first.subscribe("t", 1);
         publishNumbers(first, "t", 3, 0);
@@ -138,7 +138,7 @@ class MqttSessionsTest extends MqttFixture {
         second.expect(Type.PUBLISH);
         second.sendAck(Type.PUBACK, staleId, 0);
         second.disconnect();
-        assertThat(receive(persistent("c", 600), 2)).containsExactly("1", "2");
+        assertThat(receive(persistent("c", 600), 1)).containsExactly("2");
     }
 
     @Test

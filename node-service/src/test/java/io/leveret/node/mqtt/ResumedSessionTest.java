@@ -66,7 +66,7 @@ class ResumedSessionTest extends WholeNodesTest {
     }
 
     @Test
-    void stalledClientHoldsNoMessagesAndItsLateAckSettlesNone() throws Exception {
+    void stalledClientHoldsNoMessagesAndItsLateAckSettlesOnlyItsOwn() throws Exception {
         storeBacklog("c", "t", 1);
         QueueHandle queue =
                 BrokerProbe.of(nodes.get(0).process).queues().find(QueueName.of("/", "mqtt-subscription-cqos1"));
@@ -80,11 +80,11 @@ class ResumedSessionTest extends WholeNodesTest {
             }
         }
         try (MqttClient client = resume(1, "c")) {
-            client.expect(MqttPacket.Type.PUBLISH);
+            assertThat(client.expect(MqttPacket.Type.PUBLISH).id()).isEqualTo(staleId);
             client.sendAck(MqttPacket.Type.PUBACK, staleId, 0);
             client.disconnect();
         }
-        await().until(() -> queue.counts().toCompletableFuture().join().ready() == COUNT);
+        await().until(() -> queue.counts().toCompletableFuture().join().ready() == COUNT - 1);
     }
 
     /** The publisher waits for no response, not even the CONNACK. */

@@ -17,6 +17,11 @@ import org.jspecify.annotations.Nullable;
 public interface QueueHandle {
     QueueName name();
 
+    /** Distinguishes the queue from earlier ones with its name, whose messages may have had the same ids. */
+    default long incarnation() {
+        return 0;
+    }
+
     /** Whether the queue was deleted. A redeclared queue has a new handle. May be called from any thread. */
     boolean isDeleted();
 
@@ -88,6 +93,14 @@ public interface QueueHandle {
      * @param after see {@link QueuePosition#next}
      */
     default CompletionStage<QueuePosition> position(MessageId after) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException());
+    }
+
+    /**
+     * Returns those of the messages that are in the queue, whether ready or not. The response follows the leader's
+     * earlier deliveries. Needs the feature flag {@code mqtt_sessions}.
+     */
+    default CompletionStage<IdRangeSet> findPresent(IdRangeSet ids) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException());
     }
 

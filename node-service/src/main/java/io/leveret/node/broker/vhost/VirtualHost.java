@@ -108,6 +108,11 @@ public final class VirtualHost {
         return name;
     }
 
+    /** Returns 0, or a number that differs between the clusters that have replicated this vhost. */
+    public long epochBase() {
+        return services.definitions().image().replication(name()).epochBase();
+    }
+
     public Firehose firehose() {
         return firehose;
     }

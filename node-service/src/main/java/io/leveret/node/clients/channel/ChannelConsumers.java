@@ -1,5 +1,6 @@
 package io.leveret.node.clients.channel;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -167,6 +168,31 @@ public final class ChannelConsumers implements ConsumerSession.Host {
         if (session != null) {
             session.setHeld(isHeld);
         }
+    }
+
+    /** Drops a held consumer's deliveries of messages that have left its queue. */
+    public void discardHeld(String tag, IdRangeSet ids) {
+        ConsumerSession session = consumers.get(tag);
+        if (session != null) {
+            session.discardBuffered(ids);
+        }
+    }
+
+    public @Nullable QueueHandle queueOfConsumer(String tag) {
+        ConsumerSession session = consumers.get(tag);
+        return session == null ? null : session.queue();
+    }
+
+    /** Requeues a delivery that its writer has not sent, without the redelivered flag. */
+    public void returnUndelivered(long tag) {
+        unacked.settle(tag, false, (session, number, ignored) -> {
+            Subscription subscription = session.subscription();
+            session.unsettledCount--;
+            channelPrefetch.onSettled(1);
+            if (subscription != null) {
+                subscription.returnUndelivered(number);
+            }
+        });
     }
 
     /**

@@ -58,6 +58,11 @@ public interface ChannelContext {
          */
         default void onDeliveryDue(@Nullable MessageId id) {}
 
+        /** Whether the deliveries that are on their way when the channel closes must not count as delivered. */
+        default boolean needsExactRedeliveredFlag() {
+            return false;
+        }
+
         /** Whether the consumer starts {@linkplain ChannelConsumers#setHeld held}. */
         default boolean isInitiallyHeld() {
             return false;

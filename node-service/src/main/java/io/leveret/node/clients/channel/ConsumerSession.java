@@ -1,5 +1,6 @@
 package io.leveret.node.clients.channel;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.queue.QueueHandle;
@@ -9,6 +10,7 @@ import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.DeliveryCounts;
 import io.leveret.node.clients.SendBuffer;
 import java.util.ArrayDeque;
+import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -249,6 +251,17 @@ final class ConsumerSession extends DeliverySession {
         }
     }
 
+    /** Acks the buffered deliveries of these messages, without sending them. */
+    void discardBuffered(IdRangeSet ids) {
+        for (Iterator<BufferedDelivery> it = buffered.iterator(); it.hasNext(); ) {
+            BufferedDelivery delivery = it.next();
+            if (delivery.id != null && ids.contains(delivery.id)) {
+                it.remove();
+                settle(delivery.number, delivery.number, Subscription.Settlement.ACK);
+            }
+        }
+    }
+
     private void publishDeletedEvent() {
         if (isCreatedEventSent) {
             isCreatedEventSent = false;
@@ -260,8 +273,9 @@ final class ConsumerSession extends DeliverySession {
     void close(boolean countsRequeues) {
         publishDeletedEvent();
         Subscription subscription = subscription();
-        if (subscription != null && !isClosed() && !options.isNoAck() && !buffered.isEmpty()) {
-            // The client never saw these, so they must not count towards a delivery limit.
+        boolean mayHaveUnsent = !buffered.isEmpty() || writer.needsExactRedeliveredFlag();
+        if (subscription != null && !isClosed() && !options.isNoAck() && mayHaveUnsent) {
+            // The client never saw these, so they must be neither flagged nor counted towards a delivery limit.
             cancelAtQueue();
             returnBuffered(subscription);
         }

@@ -59,6 +59,11 @@ final class ClusterQueue implements QueueHandle {
         return route.isDeleted();
     }
 
+    @Override
+    public long incarnation() {
+        return route.incarnation();
+    }
+
     QueueRoute route() {
         return route;
     }
@@ -174,6 +179,11 @@ final class ClusterQueue implements QueueHandle {
     @Override
     public CompletionStage<QueuePosition> position(MessageId after) {
         return queries.send(route, new LeaderQuery.Position(after), deadlineNanos);
+    }
+
+    @Override
+    public CompletionStage<IdRangeSet> findPresent(IdRangeSet ids) {
+        return queries.send(route, new LeaderQuery.Presence(ids), deadlineNanos);
     }
 
     @Override

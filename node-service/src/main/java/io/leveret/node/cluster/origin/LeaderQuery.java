@@ -1,6 +1,9 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.RecordReader;
+import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.queue.DeletionRequest;
 import io.leveret.node.broker.queue.QueueCounts;
 import io.leveret.node.broker.queue.QueueDemand;
@@ -56,6 +59,7 @@ sealed interface LeaderQuery<T> {
                         in.get() != 0,
                         StandardCharsets.UTF_8.decode(in).toString()));
             case 8 -> new Position(Position.readId(in));
+            case 9 -> new Presence(RecordReader.of(in).getRanges());
             default -> throw new IllegalArgumentException("query " + typeCode);
         };
     }
@@ -231,6 +235,44 @@ sealed interface LeaderQuery<T> {
 
         private static MessageId readId(ByteBuffer in) {
             return new MessageId(in.getLong(), in.getLong());
+        }
+    }
+
+    /** Finds out which of some messages are in the queue. Requires the feature flag {@code mqtt_sessions}. */
+    record Presence(IdRangeSet ids) implements LeaderQuery<IdRangeSet> {
+        @Override
+        public CompletionStage<IdRangeSet> execute(Leadership leader) {
+            return CompletableFuture.completedFuture(leader.queue().findPresent(ids));
+        }
+
+        @Override
+        public boolean countsAsUse() {
+            return false;
+        }
+
+        @Override
+        public byte typeCode() {
+            return 9;
+        }
+
+        @Override
+        public ByteBuffer encodeRequest(long incarnation, long epoch) {
+            RecordWriter out = new RecordWriter();
+            out.putBuffer(LeaderQuery.super.encodeRequest(incarnation, epoch));
+            out.putRanges(ids);
+            return out.view();
+        }
+
+        @Override
+        public ByteBuffer encodeResponse(IdRangeSet response) {
+            RecordWriter out = new RecordWriter();
+            out.putRanges(response);
+            return out.view();
+        }
+
+        @Override
+        public IdRangeSet decodeResponse(ByteBuffer in) {
+            return RecordReader.of(in).getRanges();
         }
     }
 

@@ -27,6 +27,7 @@ final class ConsumerRegistry {
     private @Nullable Set<Runnable> demandListeners;
 
     private boolean isSingleActive;
+    private boolean hasServedMqttSession;
 
     DeliveryScheduler scheduler() {
         return scheduler;
@@ -50,6 +51,7 @@ final class ConsumerRegistry {
 
     void add(SubscriptionState subscription) {
         subscriptions.add(subscription);
+        hasServedMqttSession |= subscription.options().isMqttSession();
         if (!subscription.options().isPassive()) {
             consumers.add(subscription);
             subscription.setActive(isSingleActive ? consumers.size() == 1 : !hasPredecessor(subscription));
@@ -86,6 +88,11 @@ final class ConsumerRegistry {
                 && subscriptions.stream()
                         .takeWhile(other -> other != subscription)
                         .anyMatch(other -> other.options().isMqttSession());
+    }
+
+    /** Whether an MQTT session has consumed its QoS 1 and 2 messages from this leader. */
+    boolean hasServedMqttSession() {
+        return hasServedMqttSession;
     }
 
     void setSingleActive(boolean isSingleActive) {

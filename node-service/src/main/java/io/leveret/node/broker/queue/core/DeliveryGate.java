@@ -1,6 +1,8 @@
 package io.leveret.node.broker.queue.core;
 
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.PublishQosHeader;
 import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.core.ServingState.Operation;
@@ -102,12 +104,27 @@ final class DeliveryGate {
         MessageCursor first = readySet.first();
         if (first.isAfter(allowed)) {
             wait = Wait.RESERVATION;
-        } else if (needsCommit && first.isAfter(readySet.isPersistent() ? durable : committed)) {
+        } else if (needsCommit && !isFirstCommitted()) {
             wait = Wait.COMMIT;
         } else {
             return true;
         }
         return false;
+    }
+
+    /**
+     * Returns whether the first ready message may go to an MQTT session. The session recognises a message with QoS 2 by
+     * its id, which must therefore be final.
+     */
+    boolean admitsFirstToMqttSession() {
+        Message first = readySet.message();
+        boolean mustWait = (first == null || PublishQosHeader.mayBePresent(first)) && !isFirstCommitted();
+        wait = mustWait ? Wait.COMMIT : wait;
+        return !mustWait;
+    }
+
+    private boolean isFirstCommitted() {
+        return !readySet.first().isAfter(readySet.isPersistent() ? durable : committed);
     }
 
     void onDelivered(long epoch, long index) {

@@ -316,7 +316,7 @@ final class DeliveryLoop {
         DeliveryScheduler scheduler = consumers.scheduler();
         if (!serving.allows(Operation.DELIVER) || !readySet.hasFirst() || !scheduler.hasNext()) {
             return false;
-        } else if (remover.isHeadExpired()) {
+        } else if (remover.isHeadExpired() || (consumers.hasServedMqttSession() && !gate.admitsFirstToMqttSession())) {
             return false;
         }
         Message message = acquireFirst();

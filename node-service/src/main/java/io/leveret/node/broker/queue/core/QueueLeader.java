@@ -321,6 +321,11 @@ public final class QueueLeader {
                 live.isDeadLetter(id));
     }
 
+    /** Returns those of the messages that are in the queue. */
+    public IdRangeSet findPresent(IdRangeSet ids) {
+        return live.filterPresent(ids);
+    }
+
     /** Whether {@link #take} may be called. */
     public boolean mayTake() {
         return serving.allows(Operation.GET);
