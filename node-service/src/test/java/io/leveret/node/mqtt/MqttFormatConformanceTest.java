@@ -1,5 +1,6 @@
 package io.leveret.node.mqtt;
 
+import static io.leveret.testing.MqttClient.V3_1_1;
 import static io.leveret.testing.MqttClient.V5;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +10,8 @@ import io.leveret.testing.MqttPacket.Type;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The encoding of packets: chapters 1 and 2 of the standards, and the rules for malformed packets. */
 class MqttFormatConformanceTest extends ConformanceFixture {
@@ -100,6 +103,19 @@ class MqttFormatConformanceTest extends ConformanceFixture {
         }
         assertCloses(level, MALFORMED, "c1", "c2", "c4", "e1", "e2", "e4", "f1", "f2", "f4");
         assertConnectFails(level, MALFORMED, "12 'MQTT' 0" + level + " 02 0000 {} 'c'");
+    }
+
+    /** These are deviations, because RabbitMQ and earlier releases accept them. */
+    @ParameterizedTest
+    @ValueSource(ints = {V3_1_1, V5})
+    void toleratesHarmlessErrors(int level) throws Exception {
+        MqttClient client = clean(level, "c");
+        assertExchange(client, level, "8a 0001 {} 't' 00", "90 0001 {} 00");
+        assertExchange(client, level, "4f 0009");
+        assertExchange(client, level, "72 0009");
+        assertExchange(client, level, "c8", "d0");
+        client.write(HexFormat.of().parseHex("c08000"));
+        client.expect(Type.PINGRESP);
     }
 
     @Conforms(v3 = "2.3.1-1", v5 = "2.2.1-3")
