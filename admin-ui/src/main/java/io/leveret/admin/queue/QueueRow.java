@@ -16,6 +16,7 @@ import io.leveret.model.view.QueueFigures;
 import io.leveret.model.view.QueueView;
 import io.leveret.model.view.Rate;
 import io.leveret.model.view.ReplicaView;
+import io.leveret.model.view.ReplicationView;
 import io.leveret.model.view.SafetyReason;
 import io.leveret.model.view.Verdict;
 import java.time.Duration;
@@ -274,6 +275,11 @@ public record QueueRow(QueueSafety safety, InstantSource clock) {
 
     private boolean isRetryEnabled() {
         return queue().delayedRetry() != null && !"disabled".equals(queue().delayedRetry());
+    }
+
+    public boolean isMirroredByDefault() {
+        ReplicationView replication = queue().replication();
+        return replication != null && Boolean.TRUE.equals(replication.isMirroredByDefault());
     }
 
     /** Whether the queue delays retries, or still has messages that wait for one. */

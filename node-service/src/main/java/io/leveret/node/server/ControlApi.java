@@ -4,6 +4,7 @@ import io.leveret.model.control.ControlSignature;
 import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.bridge.migration.MqttMigrationCheck;
 import io.leveret.node.broker.auth.Authenticator;
+import io.leveret.node.broker.definitions.SessionMirroringRules;
 import io.leveret.node.broker.discard.DiscardLog;
 import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.broker.vhost.QueueDirectory;
@@ -221,7 +222,10 @@ final class ControlApi {
         NodeConfig config = broker.deps.config();
         MqttSettings mqtt = config.mqtt();
         return new MqttMigrationCheck(
-                config.stomp().plugins(), mqtt != null && mqtt.config().anonymousLogin() != null);
+                config.stomp().plugins(),
+                mqtt != null && mqtt.config().anonymousLogin() != null,
+                SessionMirroringRules.isEnabled(
+                        broker.deps.store().cluster().definitions().internal()));
     }
 
     private static TopicMapping topicMapping(BrokerComponents broker) {

@@ -4,6 +4,7 @@ import io.leveret.model.ExchangeName;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ApplyTo;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyInheritance;
 import io.leveret.model.definition.PolicyKey;
@@ -82,11 +83,21 @@ final class RabbitMqBehaviourCheck {
 
     void run(DefinitionsView definitions) {
         for (DefinitionsView.ExportedQueue queue : definitions.queues()) {
-            check(new Target(
+            Target target = new Target(
                     new Subject("queue", queue.name(), queue.vhost()),
                     QueueType.declaredBy(queue.arguments()),
                     queue.arguments(),
-                    policy -> ResolvedSettings.of(queue.arguments(), policy)));
+                    policy -> ResolvedSettings.of(queue.arguments(), policy));
+            boolean hasHaMode = check(target).contains(PolicyKey.HA_MODE);
+            if (!hasHaMode
+                    && queue.isDurable()
+                    && target.type == QueueType.CLASSIC
+                    && MqttQueueNames.isSubscription(queue.name())) {
+                warnings.addShared(
+                        target.subject,
+                        "does not mirror MQTT sessions by default, so each has one copy."
+                                + " Add a policy with ha-mode for ^mqtt-subscription-.");
+            }
         }
         for (DefinitionsView.ExportedExchange exchange : definitions.exchanges()) {
             ExchangeDefinition definition = new ExchangeDefinition(
@@ -105,7 +116,8 @@ final class RabbitMqBehaviourCheck {
         policies.forEach(this::checkFutureObjects);
     }
 
-    private void check(Target target) {
+    /** Returns the keys that apply to the object in either broker. */
+    private Set<PolicyKey> check(Target target) {
         List<Policy> all = candidates(target);
         List<Policy> applyingHere = new ArrayList<>();
         List<Policy> applyingThere = new ArrayList<>();
@@ -149,6 +161,7 @@ final class RabbitMqBehaviourCheck {
                     "applies " + values + (discards ? ", which can lose messages. " : ". ")
                             + explain(target, changed, applyingHere, applyingThere));
         }
+        return judged.keySet();
     }
 
     private List<Policy> candidates(Target target) {

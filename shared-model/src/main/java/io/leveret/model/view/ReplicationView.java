@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param messagesOn the offline nodes with abandoned replicas; if there are any, the queue may be missing messages
  * @param safety how safe the queue is against the loss of a node; absent before release 1.1.0
  * @param replicas all replicas, leader first
+ * @param isMirroredByDefault true for the queue of an MQTT session or shared subscription that is mirrored without a
+ *     policy; otherwise absent
  */
 public record ReplicationView(
         long epoch,
@@ -24,4 +26,18 @@ public record ReplicationView(
         List<String> messagesOn,
 
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable SafetyView safety,
-        List<ReplicaView> replicas) {}
+        List<ReplicaView> replicas,
+
+        @JsonProperty("mirrored_by_default") @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable
+        Boolean isMirroredByDefault) {
+
+    public ReplicationView(
+            long epoch,
+            boolean isLeaderOpen,
+            long abandoned,
+            @Nullable List<String> messagesOn,
+            @Nullable SafetyView safety,
+            List<ReplicaView> replicas) {
+        this(epoch, isLeaderOpen, abandoned, messagesOn, safety, replicas, null);
+    }
+}

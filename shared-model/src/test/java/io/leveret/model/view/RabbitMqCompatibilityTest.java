@@ -211,6 +211,7 @@ class RabbitMqCompatibilityTest {
             'vhosts':[{'name':'v','metadata':{'protected_from_deletion':true}}] | ignores protected_from_deletion
             'policies':[{'vhost':'/','name':'p','pattern':'','definition':{'expires':9007199254740992}}] | the queue crashes
             'queues':[{'name':'mqtt-shared-g/t','arguments':{}}]              | has no shared MQTT subscriptions
+            'queues':[{'name':'mqtt-subscription-aqos1','durable':true,'arguments':{}}] | does not mirror MQTT sessions
             'exchanges':[{'name':'x','type':'direct','arguments':{'alternate-exchange':''}}] | unroutable messages are dropped
             'parameters':[{'vhost':'/','component':'shovel','name':'s','value':{}}] | needs the plugin rabbitmq_shovel
             'bindings':[{'source':'x','destination':'q','destination_type':'queue','arguments':{'t':'2020-01-01T00:00:00.000Z'}}] | as text

@@ -51,12 +51,17 @@ record QueueStatus(JsonNode groups) {
                 .map(group -> new LeaderSkew.Placement(
                         group.at("/example/node").asString(""),
                         nodesOf(group, replica -> replica.path("in_sync").asBoolean(false)),
-                        group.at("/example/effective_policy_definition").has("ha-mode")
-                                && !group.at("/example/exclusive").asBoolean(false),
+                        isMirrored(group.path("example")),
                         group.path("names").size()))
                 .toList();
         return LeaderSkew.describe(placements)
                 .map(skew -> skew + "\nTo spread them without copying data, run: leveretctl rebalance --leaders-only");
+    }
+
+    private static boolean isMirrored(JsonNode queue) {
+        return queue.at("/replication/mirrored_by_default").asBoolean(false)
+                || (queue.path("effective_policy_definition").has("ha-mode")
+                        && !queue.path("exclusive").asBoolean(false));
     }
 
     private static boolean isDown(JsonNode group) {

@@ -21,6 +21,7 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.BooleanNode;
 
 /** Commands that list queues, exchanges, bindings, connections, channels and consumers. */
 public final class ListingVerbs {
@@ -63,6 +64,7 @@ public final class ListingVerbs {
             "messages_unacknowledged",
             "messages_unacknowledged_ram",
             "mirror_pids",
+            "mirrored_by_default",
             "name",
             "next_delayed_at",
             "oldest_message_age_seconds",
@@ -293,6 +295,8 @@ public final class ListingVerbs {
             case "diagnosis" -> queue.path("diagnosis").path("text");
             case "diagnosis_kind" -> queue.path("diagnosis").path("kind");
             case "diagnosis_severity" -> queue.path("diagnosis").path("severity");
+            case "mirrored_by_default" ->
+                BooleanNode.valueOf(queue.path("replication").path(column).asBoolean(false));
             case "fault" -> ValueFormatter.toNode(replicaProblems(queue));
             case "state" ->
                 ValueFormatter.toNode(

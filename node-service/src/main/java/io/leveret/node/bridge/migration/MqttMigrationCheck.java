@@ -12,8 +12,9 @@ import tools.jackson.databind.JsonNode;
  * Reports what changes for the MQTT clients of a cluster that is migrated. Deterministic.
  *
  * @param plugins the optional plugins of this node
+ * @param mirrorsSessions whether this cluster mirrors sessions by default
  */
-public record MqttMigrationCheck(List<String> plugins, boolean allowsAnonymous) {
+public record MqttMigrationCheck(List<String> plugins, boolean allowsAnonymous, boolean mirrorsSessions) {
     /** The type of RabbitMQ's queues for clean QoS 0 sessions, which store nothing and report no length. */
     public static final String QOS0_QUEUE_TYPE = "rabbit_mqtt_qos0_queue";
 
@@ -50,6 +51,10 @@ public record MqttMigrationCheck(List<String> plugins, boolean allowsAnonymous) 
         }
         findings.add(difference(
                 "retained messages", "are not copied, because RabbitMQ cannot list them. Publish them again"));
+        if (mirrorsSessions && !subscriptions.isEmpty()) {
+            findings.add(difference(
+                    "persistent sessions", "are mirrored on up to three nodes here, unless a policy sets ha-mode"));
+        }
         // Only the bindings of MQTT 5 have this argument. The export omits the one with their options.
         if (subscriptions.stream().anyMatch(binding -> binding.path("arguments").has("x-binding-key"))) {
             findings.add(difference(

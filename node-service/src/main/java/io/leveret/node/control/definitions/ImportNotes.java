@@ -18,6 +18,7 @@ import io.leveret.model.view.ImportReport;
 import io.leveret.node.bridge.plan.BrokerAddress;
 import io.leveret.node.bridge.shovel.ShovelReader;
 import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.broker.queue.Deduplication;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -218,8 +220,10 @@ final class ImportNotes {
                 matchedPolicies.add(policy.name());
                 PolicyDefinition winner = matching.get(0);
                 if (!policy.equals(winner) && PolicyInheritance.isTie(policy, winner)) {
-                    ties.computeIfAbsent(policy.name(), name -> describeTie(winner, policy, queue, matcher));
-                    ties.computeIfAbsent(winner.name(), name -> describeTie(winner, policy, queue, matcher));
+                    Function<String, String> note =
+                            name -> describeTie(winner, policy, queue, matcher.forQueue(image, queue));
+                    ties.computeIfAbsent(policy.name(), note);
+                    ties.computeIfAbsent(winner.name(), note);
                 }
             }
         }
@@ -237,9 +241,8 @@ final class ImportNotes {
     }
 
     private static String describeTie(
-            PolicyDefinition winner, PolicyDefinition loser, QueueDefinition queue, PolicyMatcher matcher) {
-        boolean losesMirrors = loser.definition().containsKey(PolicyKey.HA_MODE.key())
-                && matcher.forQueue(queue).mirroring() == null;
+            PolicyDefinition winner, PolicyDefinition loser, QueueDefinition queue, EffectivePolicy effective) {
+        boolean losesMirrors = loser.definition().containsKey(PolicyKey.HA_MODE.key()) && effective.mirroring() == null;
         return "'%s' and '%s' have the same priority, so only the first applies to queues such as '%s'%s. Put the keys into one policy"
                 .formatted(
                         winner.name(), loser.name(), queue.name().value(), losesMirrors ? ", which have one copy" : "");

@@ -26,6 +26,7 @@ final class PolicyComparison {
     private final PolicyGroup policies;
     private final PolicyGroup operatorPolicies;
     private final PolicyMatcher matcher;
+    private final DefinitionsImage image;
     private final Set<NodeName> dataNodes;
 
     /** The regular or operator policies of both clusters. {@code field} is their JSON key in {@code /api/queues}. */
@@ -43,11 +44,12 @@ final class PolicyComparison {
         this.operatorPolicies =
                 new PolicyGroup("operator policy", "operator_policy", operatorPolicies, image.operatorPolicies(vhost));
         this.matcher = new PolicyMatcher(this.policies.local.values(), this.operatorPolicies.local.values());
+        this.image = image;
         this.dataNodes = dataNodes;
     }
 
     EffectivePolicy localPolicy(QueueDefinition queue) {
-        return matcher.forQueue(queue);
+        return matcher.forQueue(image, queue);
     }
 
     /**

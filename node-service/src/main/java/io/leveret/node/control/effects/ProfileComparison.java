@@ -24,6 +24,7 @@ import static io.leveret.node.broker.queue.QueueSettings.UNLIMITED;
 
 import io.leveret.model.control.Behaviour;
 import io.leveret.model.definition.DelayedRetry;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.node.broker.queue.Deduplication;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -263,16 +264,16 @@ final class ProfileComparison {
 
     /** Returns a number that is higher for a safer value of one of the {@link #FAILOVER_KEYS}. */
     private static long safety(QueueProfile profile, PolicyKey key) {
-        Object value = profile.resolved.value(key);
+        MirroringPolicy mirroring = profile.mirroring;
         if (key == HA_MIN_IN_SYNC) {
             return profile.resolved.number(key, 1);
         }
         boolean isSafe = switch (key) {
-            case HA_SYNC_MODE -> "automatic".equals(value);
-            case HA_PROMOTE_ON_FAILURE -> "when-synced".equals(value);
-            case HA_PROMOTE_ON_SHUTDOWN -> !"always".equals(value);
-            case HA_REPLACE_LOST -> !Boolean.FALSE.equals(value);
-            default -> Boolean.TRUE.equals(value);
+            case HA_SYNC_MODE -> mirroring != null && mirroring.isSyncAutomatic();
+            case HA_PROMOTE_ON_FAILURE -> mirroring != null && !mirroring.isPromotedOnFailure();
+            case HA_PROMOTE_ON_SHUTDOWN -> mirroring == null || !mirroring.isPromotedOnShutdown();
+            case HA_REPLACE_LOST -> mirroring == null || mirroring.isLostReplaced();
+            default -> profile.resolved.isTrue(key);
         };
         return isSafe ? 1 : 0;
     }

@@ -2,6 +2,7 @@ package io.leveret.node.control.effects;
 
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.ExchangeDefinition;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyDefinition;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
@@ -44,7 +45,8 @@ final class VhostState {
             QueueType type,
             boolean isExclusive,
             Map<String, Object> arguments,
-            @Nullable String policy) {}
+            @Nullable String policy,
+            @Nullable MirroringPolicy mirroring) {}
 
     VhostState(DefinitionsImage image, VhostName vhost) {
         this(image, vhost, null);
@@ -110,11 +112,11 @@ final class VhostState {
     }
 
     private ResolvedQueue resolve(QueueDefinition queue) {
-        EffectivePolicy policy = matcher().forQueue(queue);
+        EffectivePolicy policy = matcher().forQueue(image, queue);
         Map<String, Object> arguments = QueueProfile.sharedArguments(queue);
         QueueProfile profile = profiles.computeIfAbsent(policy.definition(), key -> new HashMap<>())
                 .computeIfAbsent(
-                        new Shape(queue.type(), queue.isExclusive(), arguments, policy.policy()),
+                        new Shape(queue.type(), queue.isExclusive(), arguments, policy.policy(), policy.mirroring()),
                         shape -> new QueueProfile(
                                 new QueueDefinition(
                                         queue.name(),

@@ -4,13 +4,13 @@ import io.leveret.model.NodeName;
 import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
 import io.leveret.model.control.QueueGroup;
+import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.QueueType;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.PolicyMatcher;
-import io.leveret.node.broker.definitions.QuorumGroup;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
@@ -36,7 +36,7 @@ public final class QueueGroups {
             @Nullable String policy,
             List<String> inheritedPolicies,
             @Nullable String operatorPolicy,
-            @Nullable QuorumGroup quorumGroup,
+            @Nullable MirroringPolicy mirroring,
             boolean isPaused,
             @Nullable Shape placementShape,
             Map<NodeName, MirrorProgress> progress,
@@ -89,14 +89,14 @@ public final class QueueGroups {
             PolicyMatcher matcher = ClusterView.policyMatcher(image, vhost);
             Map<GroupKey, QueueGroup> groups = new LinkedHashMap<>();
             for (QueueDefinition queue : image.definitions().allQueues(vhost).values()) {
-                EffectivePolicy policy = matcher.forQueue(queue);
+                EffectivePolicy policy = matcher.forQueue(image.definitions(), queue);
                 QueuePlacement placement = image.placement(queue.name());
                 GroupKey groupKey = new GroupKey(
                         Flags.of(queue),
                         policy.policy(),
                         policy.inherited(),
                         policy.operatorPolicy(),
-                        image.definitions().quorumGroup(queue.name()),
+                        policy.mirroring(),
                         image.definitions().pause(queue.name()) != null,
                         placement == null ? null : Shape.of(placement),
                         progress.getOrDefault(queue.name(), Map.of()),

@@ -16,6 +16,7 @@ import io.leveret.model.view.ReplicationView;
 import io.leveret.node.broker.definitions.EffectivePolicy;
 import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.definitions.QueuePause;
+import io.leveret.node.broker.definitions.SessionMirroringRules;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.Replica;
@@ -256,7 +257,8 @@ public final class QueueViews {
                                 state.equals("down")
                                         ? LeaderState.BROKEN
                                         : SyncProgress.leaderState(placement, progress)),
-                replicas);
+                replicas,
+                SessionMirroringRules.appliesTo(image.definitions(), queue.definition(), queue.policy()) ? true : null);
     }
 
     /** Returns the safety classifier. Created lazily, because it may need to query the other nodes. */

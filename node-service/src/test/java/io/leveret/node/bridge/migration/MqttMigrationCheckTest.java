@@ -10,7 +10,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 class MqttMigrationCheckTest {
-    private final MqttMigrationCheck check = new MqttMigrationCheck(List.of(Plugins.MQTT), false);
+    private final MqttMigrationCheck check = new MqttMigrationCheck(List.of(Plugins.MQTT), false, true);
 
     @Test
     void reportsNothingWithoutMqtt() {
@@ -36,7 +36,7 @@ class MqttMigrationCheckTest {
 
         assertThat(check.findings(file, json("[]")))
                 .map(MigrationFinding::name)
-                .contains("mqtt", "MQTT 5 subscriptions");
+                .contains("mqtt", "persistent sessions", "MQTT 5 subscriptions");
     }
 
     private static JsonNode json(String text) {
