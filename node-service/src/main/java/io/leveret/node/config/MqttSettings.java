@@ -7,6 +7,7 @@ import io.leveret.node.broker.definitions.SessionMirroringRules;
 import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.clients.Passcode;
 import io.leveret.node.clients.websocket.Framing;
+import io.leveret.node.mqtt.BacklogLimits;
 import io.leveret.node.mqtt.MqttConfig;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,17 @@ public record MqttSettings(
                 (int) capped(env, "LEVERET_MQTT_MAX_CONNECT_SIZE", 64 << 10, 1, MAX_CONNECT_BYTES),
                 queueType.equals("quorum"),
                 (int) capped(env, "LEVERET_MQTT_MAX_SUBSCRIPTIONS", 10_000, 1, Integer.MAX_VALUE),
-                capped(env, "LEVERET_MQTT_MAX_QOS0_BACKLOG", 100_000, 0, Integer.MAX_VALUE));
+                readBacklogLimits(env));
+    }
+
+    private static BacklogLimits readBacklogLimits(EnvironmentSettings env) {
+        long qos0Messages = capped(env, "LEVERET_MQTT_MAX_QOS0_BACKLOG", 100_000, 0, Integer.MAX_VALUE);
+        long qos0Bytes = qos0Messages == 0 ? 0 : 256 << 20;
+        return new BacklogLimits(
+                qos0Messages,
+                capped(env, "LEVERET_MQTT_MAX_QOS0_BACKLOG_BYTES", qos0Bytes, 0, Long.MAX_VALUE),
+                capped(env, BacklogLimits.QOS_1_MESSAGES, 100_000, 0, Long.MAX_VALUE),
+                capped(env, BacklogLimits.QOS_1_BYTES, 64 << 20, 0, Long.MAX_VALUE));
     }
 
     private static long capped(EnvironmentSettings env, String name, long fallback, long min, long cap) {

@@ -38,6 +38,7 @@ final class DeliveryManager implements RetainedSender.Host {
     private @Nullable QueueConsumer opening;
     private int sharedCount;
     private boolean isStarted;
+    private @Nullable BacklogMonitor backlog;
     private boolean isPaused = true;
 
     /** The consumer of one queue, whose name is also its tag. */
@@ -90,6 +91,9 @@ final class DeliveryManager implements RetainedSender.Host {
                     ? subscriptions.match(message.routingKey(), qos)
                     : List.of(requireNonNull(subscriptions.get(sharedKey)));
             writer.writeLive(source, isNoAck ? PublishWriter.NO_TAG : tag, id, isRedelivered, message, matches);
+            if (backlog != null) {
+                backlog.onSent(message.body().length);
+            }
             if (qos > 0) {
                 scheduleTimeoutCheck();
             }
@@ -146,6 +150,9 @@ final class DeliveryManager implements RetainedSender.Host {
 
     /** Consumes the session's queue for a QoS. Idempotent, and may suspend the channel. */
     void consumeOwn(int qos) {
+        if (qos > 0 && backlog == null && !session.options().isPersistent()) {
+            backlog = new BacklogMonitor(session, writer::inFlightCount);
+        }
         consume(new QueueConsumer(session.options().queue(qos), Math.min(1, qos), null));
     }
 
@@ -211,6 +218,9 @@ final class DeliveryManager implements RetainedSender.Host {
             Collections.rotate(active, 1); // the queues take turns at the slot that becomes free
         }
         writer.onAck(ack);
+        if (backlog != null) {
+            backlog.onAck();
+        }
         advance();
     }
 
@@ -221,6 +231,9 @@ final class DeliveryManager implements RetainedSender.Host {
             updateHolds();
             if (!isPaused) {
                 retained.advance();
+            }
+            if (backlog != null && retained.isHolding(1)) {
+                backlog.start();
             }
         }
     }
@@ -259,6 +272,9 @@ final class DeliveryManager implements RetainedSender.Host {
     void close() {
         retained.close();
         writer.close();
+        if (backlog != null) {
+            backlog.close();
+        }
         if (timeoutCheck != null) {
             timeoutCheck.cancel();
         }

@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * @param maxSessionExpirySeconds at most {@link #NEVER_EXPIRES}
  * @param maxResumableTopicAliases the number offered to a client that may resend publishes on its next connection
  * @param usesQuorumQueues applies to the QoS 1 queues of persistent sessions, and to shared subscriptions
- * @param maxQos0Backlog the length limit of a new QoS 0 queue; 0 for no limit
  */
 public record MqttConfig(
         @Nullable Passcode anonymousLogin,
@@ -28,7 +27,7 @@ public record MqttConfig(
         int maxConnectBytes,
         boolean usesQuorumQueues,
         int maxSubscriptions,
-        long maxQos0Backlog) {
+        BacklogLimits backlogLimits) {
     public static final long NEVER_EXPIRES = 0xffff_ffffL;
     /** The largest length that a fixed header can express. */
     public static final int MAX_PACKET_BYTES = 268_435_455;

@@ -237,9 +237,8 @@ final class SessionQueues {
         boolean isShared = !isQos0 && !queue.equals(options.queue(1));
         boolean isDurable = isShared || options.isPersistent();
         Map<String, Object> arguments = new HashMap<>();
-        if (isQos0 && session.config().maxQos0Backlog() > 0) {
-            arguments.put(PolicyKey.MAX_LENGTH.argument(), session.config().maxQos0Backlog());
-            arguments.put(PolicyKey.OVERFLOW.argument(), "drop-head");
+        if (isQos0) {
+            arguments.putAll(session.config().backlogLimits().qos0Arguments());
         }
         long expiry = Math.max(isShared ? MIN_SHARED_EXPIRY_MILLIS : 0, toMillis(options.expirySeconds()));
         if (isDurable && expiry != NEVER) {

@@ -29,6 +29,7 @@ import io.leveret.node.broker.mqtt.SessionState;
 import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.clients.websocket.Framing;
 import io.leveret.node.clients.websocket.WebSocketConfig;
+import io.leveret.node.mqtt.BacklogLimits;
 import io.leveret.node.mqtt.MqttConfig;
 import io.leveret.node.mqtt.MqttProtocol;
 import io.leveret.node.mqtt.MqttServices;
@@ -387,7 +388,7 @@ class ClientConnectionContractTest {
                 1 << 10,
                 false,
                 10,
-                0);
+                new BacklogLimits(0, 0, 0, 0));
         broker = new MemoryBroker(
                 2,
                 0,

@@ -12,6 +12,7 @@ import io.leveret.model.definition.PolicyKey;
 import io.leveret.model.definition.QueueDefinition;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.model.definition.ResolvedSettings;
+import io.leveret.model.timeline.DroppedMessages;
 import io.leveret.node.broker.auth.PermissionChecker;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.Definitions;
@@ -21,6 +22,7 @@ import io.leveret.node.broker.definitions.QueueOwner;
 import io.leveret.node.broker.exchange.RouteTrace;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.queue.QueueHandle;
+import io.leveret.node.broker.queue.QueueSettings;
 import io.leveret.node.broker.queue.Removal;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -255,6 +257,23 @@ public final class VirtualHost {
         return ResolvedSettings.of(definition, policy).value(PolicyKey.CONSUMER_TIMEOUT) instanceof Number millis
                 ? OptionalLong.of(millis.longValue())
                 : OptionalLong.empty();
+    }
+
+    /** Returns the effective settings of a queue, or the defaults if it does not exist. */
+    public QueueSettings queueSettings(QueueName queue) {
+        DefinitionsImage image = services.definitions().image();
+        QueueDefinition definition = image.queue(queue);
+        return definition == null
+                ? QueueSettings.NONE
+                : QueueSettings.of(
+                        definition, policies.forQueue(image, definition).definition());
+    }
+
+    /** Records the coming deletion of an exclusive queue, which is routine and so is not recorded otherwise. */
+    public void recordExclusiveDeletion(QueueName queue, DroppedMessages dropped, Removal.Requester requester) {
+        if (services.definitions().image().owner(queue) != null) {
+            services.removals().onRemoved(Removal.ofDeletion(queue, dropped), requester);
+        }
     }
 
     /** Whether a queue counts the messages that a cleanly closing consumer returns. */
