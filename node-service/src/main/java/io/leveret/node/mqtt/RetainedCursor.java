@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetainedCursor {
     private static final int VERSION = 1;
+    /** A tree node and an entry. */
+    private static final int ENTRY_OVERHEAD_BYTES = 96;
 
     private final TopicSubscription subscription;
     private final NavigableMap<String, RetainedPage.Entry> unsent = new TreeMap<>();
@@ -86,6 +88,14 @@ final class RetainedCursor {
             page.entries().forEach(entry -> unsent.putIfAbsent(entry.message().routingKey(), entry));
             readUpTo = page.next();
         }
+    }
+
+    /** Returns how much more memory the cursor needs for an {@link #override}. */
+    int growthFor(Message message) {
+        RetainedPage.Entry previous = unsent.get(message.routingKey());
+        return previous == null
+                ? ENTRY_OVERHEAD_BYTES + message.memoryBytes()
+                : Math.max(0, message.memoryBytes() - previous.message().memoryBytes());
     }
 
     /** Replaces the stored message of a topic, whether that has been read or not. An empty body deletes it. */

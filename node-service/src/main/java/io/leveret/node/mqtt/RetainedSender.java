@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class RetainedSender {
     private static final int MAX_IN_FLIGHT = 1_024;
-    /** A tree node and an entry. */
-    private static final int OVERRIDE_OVERHEAD_BYTES = 96;
-
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     /** How long a transfer may keep its overrides, whose memory all connections share. */
     private static final int MAX_OVERRIDE_TICKS = 120;
@@ -250,7 +247,7 @@ final class RetainedSender {
                 for (RetainedCursor cursor : cursors().of(match.key())) {
                     if (cursor.queueQos() == qos
                             && transfer.cursors().contains(cursor)
-                            && transfer.tryReserve(OVERRIDE_OVERHEAD_BYTES + message.memoryBytes())) {
+                            && transfer.tryReserve(cursor.growthFor(message))) {
                         cursor.override(message);
                     }
                 }
@@ -262,6 +259,7 @@ final class RetainedSender {
         List<TopicSubscription> matches = subscriptions.matchAll(routingKey, qos);
         return !matches.isEmpty()
                 && matches.stream()
+                        .filter(match -> !match.hides(routingKey))
                         .allMatch(match -> cursors().of(match.key()).stream().anyMatch(RetainedCursor::isNew));
     }
 

@@ -157,6 +157,25 @@ class MqttRetainedOrderTest extends MqttFixture {
     }
 
     @Test
+    void willThatRacesWithSubscribeArrivesOnce() throws Exception {
+        MqttClient monitor = client("monitor");
+        for (int i = 0; i < 30; i++) {
+            String topic = "status/" + i;
+            MqttClient device = socket(V5).withWill(topic, "offline", 1 | RETAIN).connect("device", true);
+            device.publish(topic, "online", 1 | RETAIN);
+            device.close();
+            monitor.subscribe(topic, 1);
+
+            List<String> events = events(monitor, 1);
+            if (events.equals(List.of("ronline"))) {
+                assertThat(events(monitor, 1)).containsExactly("offline");
+            } else {
+                assertThat(events).containsExactly("roffline");
+            }
+        }
+    }
+
+    @Test
     void servesManyFiltersOfOnePacket() throws Exception {
         List<String> values = publishNumbers(client("publisher"), "t/%04d", 1_500, RETAIN);
         MqttClient hub = persistent("hub", 600);

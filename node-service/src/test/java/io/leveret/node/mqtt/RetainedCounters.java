@@ -10,7 +10,11 @@ import io.leveret.testing.MqttPacket.Type;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -91,6 +95,32 @@ final class RetainedCounters implements AutoCloseable {
             for (int live = 0; live < LIVE_MESSAGES; live++) {
                 checkLive(client.receive(), latest);
             }
+        }
+        client.disconnect();
+        return null;
+    }
+
+    /** Subscribes, and checks what remains true if the retained messages come from several instants. */
+    Void subscribeAcrossInstants(MqttClient client) throws IOException {
+        int[] latestLive = new int[publishers.size()];
+        Map<String, Integer> latest = new HashMap<>();
+        Set<String> retainedTopics = new HashSet<>();
+        permits.release(100);
+        client.subscribe(FILTER, 1);
+        for (int i = 0; retainedTopics.size() < TOPICS * publishers.size(); i++) {
+            MqttPacket message = client.receive();
+            int value = Integer.parseInt(message.text());
+            int publisher = publisherOf(message);
+            if (message.isRetained()) {
+                assertThat(retainedTopics.add(message.topic())).as("%s is new", message).isTrue();
+                assertThat(value).isGreaterThanOrEqualTo(latest.getOrDefault(message.topic(), 0));
+            } else {
+                assertThat(latestLive[publisher]).as("previous live value").isIn(0, value - 1);
+                assertThat(value).isGreaterThan(latest.getOrDefault(message.topic(), 0));
+                latestLive[publisher] = value;
+            }
+            latest.put(message.topic(), value);
+            permits.release(i % 50 == 0 ? 1 : 0);
         }
         client.disconnect();
         return null;

@@ -10,6 +10,9 @@ import static org.awaitility.Awaitility.await;
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import io.leveret.node.cluster.replication.context.IndexMemory;
+import io.leveret.node.runtime.HeapBudget;
+import io.leveret.node.server.BrokerProbe;
 import io.leveret.node.server.WholeNodesTest;
 import io.leveret.testing.FreePorts;
 import io.leveret.testing.MqttClient;
@@ -85,6 +88,22 @@ class RetainedOrderClusterTest extends WholeNodesTest {
                     () -> counters.subscribeRepeatedly(moved, 1, 4),
                     () -> counters.subscribeRepeatedly(clean, 1, 4),
                     () -> counters.subscribeRepeatedly(unacknowledged, 0, 4)));
+        }
+    }
+
+    @Test
+    void missesNoTopicWithoutMemoryForSnapshots() throws Exception {
+        for (Node node : nodes) {
+            IndexMemory memory = BrokerProbe.indexMemory(node.process);
+            long bytes = HeapBudget.RETAINED_SNAPSHOTS.bytes() / 2;
+            assertThat(memory.snapshotQuota().tryAcquire(bytes)).isTrue();
+            assertThat(memory.readerQuota().tryAcquire(bytes)).isTrue();
+        }
+        MqttClient clean = connect(0, "clean");
+        MqttClient stored = connect(1, "stored", SESSION_EXPIRY.of(600));
+        try (RetainedCounters counters = new RetainedCounters(List.of(connect(1, "first"), connect(2, "second")))) {
+            counters.runAll(List.of(
+                    () -> counters.subscribeAcrossInstants(clean), () -> counters.subscribeAcrossInstants(stored)));
         }
     }
 

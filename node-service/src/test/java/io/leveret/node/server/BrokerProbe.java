@@ -6,6 +6,7 @@ import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.MetadataStore;
 import io.leveret.node.control.definitions.LocalDefinitions;
 import io.leveret.node.control.spi.ListenerControl;
+import io.leveret.node.cluster.replication.context.IndexMemory;
 import io.leveret.node.runtime.MessagePool;
 import java.util.Objects;
 
@@ -20,6 +21,10 @@ public record BrokerProbe(
         LocalDefinitions definitions) {
     public static BrokerProbe of(NodeProcess process) {
         return of(Objects.requireNonNull(process.components(), "the broker is not running"));
+    }
+
+    public static IndexMemory indexMemory(NodeProcess process) {
+        return Objects.requireNonNull(process.components()).deps.replicas().context().indexMemory;
     }
 
     static BrokerProbe of(BrokerComponents broker) {

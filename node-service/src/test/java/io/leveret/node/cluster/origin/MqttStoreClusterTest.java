@@ -39,6 +39,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +70,10 @@ class MqttStoreClusterTest {
     private ClusterFixture cluster;
 
     private void start(Duration willGrace) throws IOException {
+        start(willGrace, Feature.values());
+    }
+
+    private void start(Duration willGrace, Feature... features) throws IOException {
         cluster = new ClusterFixture(directory, fixture -> fixture.willGrace = willGrace, "a", "b", "c");
         for (QueueName name : List.of(MqttQueues.sessions(VHOST), MqttQueues.retained(VHOST))) {
             cluster.declare(
@@ -76,7 +81,7 @@ class MqttStoreClusterTest {
                     Stream.of("a", "b", "c").map(NodeName::new).toList());
         }
         subscribe(MONITOR, "b");
-        cluster.enable(Feature.values());
+        cluster.enable(features);
     }
 
     private void subscribe(String queue, String node) {
@@ -120,6 +125,33 @@ class MqttStoreClusterTest {
             cluster.start(node);
         }
         assertThat(new Client("a", "reader").opened().read("t.#")).isEqualTo(expected);
+    }
+
+    @Test
+    void readsRetainedValuesWithoutSnapshots() throws IOException {
+        start(NEVER, EnumSet.complementOf(EnumSet.of(Feature.MQTT_SESSIONS)).toArray(Feature[]::new));
+        Client client = new Client("b", "sensor").opened();
+        Map<String, String> values = new TreeMap<>();
+        IntStream.range(0, 300).forEach(i -> values.put("t." + i, "v" + i));
+        values.forEach(client::retain);
+
+        assertThat(client.session.newRetainedReader().isSnapshot()).isFalse();
+        assertThat(client.read("t.*")).isEqualTo(values);
+    }
+
+    @Test
+    void keepsDeletionWhileSnapshotHasOlderValue() throws IOException {
+        start(NEVER);
+        Client client = new Client("b", "sensor").opened();
+        client.retain("t.1", "old").join();
+        RetainedReader reader = client.session.newRetainedReader();
+        client.call(() -> reader.open(List.of(new Range("t.*", Range.START)), 0)).join();
+        client.retain("t.1", "").join();
+        client.retain("t.2", "new").join();
+
+        cluster.kill("a");
+
+        assertThat(client.read("t.*")).isEqualTo(Map.of("t.2", "new"));
     }
 
     @Test
