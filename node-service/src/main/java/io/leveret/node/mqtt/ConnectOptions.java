@@ -123,7 +123,7 @@ record ConnectOptions(
 
     /** Returns the session's queue for the subscriptions with this QoS. */
     String queue(int qos) {
-        return QUEUE_PREFIX + clientId + (qos == 0 ? "qos0" : "qos1");
+        return MqttQueueNames.subscription(clientId, qos);
     }
 
     /** Adds the version to the protocol's names, as RabbitMQ shows it. */

@@ -1,36 +1,34 @@
 package io.leveret.node.mqtt;
 
-import static java.util.Objects.requireNonNull;
-
 import io.leveret.model.ShortString;
 import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.mqtt.ClientSession;
-import io.leveret.node.broker.mqtt.SessionStore;
-import io.leveret.node.broker.mqtt.Will;
 import io.leveret.node.clients.ChannelStatistics;
-import io.leveret.node.clients.ClientErrorMapper;
 import io.leveret.node.clients.ConnectionContext;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.clients.PublisherBlocker;
 import io.leveret.node.clients.channel.ChannelCommands;
 import io.leveret.node.clients.channel.OpenChannel;
 import io.netty.handler.codec.mqtt.MqttConnectMessage;
-import io.netty.handler.codec.mqtt.MqttConnectPayload;
-import io.netty.handler.codec.mqtt.MqttConnectVariableHeader;
 import io.netty.handler.codec.mqtt.MqttMessageType;
-import io.netty.handler.codec.mqtt.MqttProperties;
-import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** An MQTT connection's only channel. It acquires the client id, and processes packets in order. Only pings and the acknowledgements of deliveries overtake a waiting packet. Used on the connection's event loop. */
+/**
+ * An MQTT connection's only channel. It opens the session, and then processes packets in order. Only pings and the
+ * acknowledgements of deliveries overtake a waiting packet. Used on the connection's event loop.
+ *
+ * <pre>
+ * ACQUIRING ─owns the client id─► STARTING ─CONNACK─► CONNECTED
+ *     └──────────────────────────────┴────────────────────┴─close─► CLOSING ─publishes have results─► CLOSED
+ * </pre>
+ */
 final class MqttChannel implements SessionContext, ChannelCommands.Runner {
     private final ConnectionContext context;
     private final MqttServices services;
@@ -43,17 +41,21 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
     private final DeliveryManager deliveries;
     private final SessionQueues queues;
     private final SubscriptionHandler subscriptions;
-    private @Nullable ClientSession ownership;
-    private long expirySeconds;
-    private long willDelaySeconds;
+    private final SessionManager session;
+    private State state = State.ACQUIRING;
     private long lastUsedMillis;
-    private boolean isSessionPresent;
-    private boolean isConnected;
-    /** Set as soon as a normal DISCONNECT arrives, because the client may reconnect before it is processed. */
-    private boolean isWillDiscarded;
 
-    private boolean isAcquired;
-    private boolean isClosed;
+    private enum State {
+        /** Checks the permissions, and waits for the client id. */
+        ACQUIRING,
+        /** Resumes or replaces the session. The client can still be refused. */
+        STARTING,
+        CONNECTED,
+        /** Waits for the results of its publishes, and for changes of its queues. */
+        CLOSING,
+        /** Has released the client id. */
+        CLOSED
+    }
 
     /** The operations that the channel needs from its connection. */
     interface Host {
@@ -90,7 +92,7 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
         deliveries = new DeliveryManager(this, channel.consumers(), table, out, services.settleTimeoutMillis());
         queues = new SessionQueues(this);
         subscriptions = new SubscriptionHandler(this, queues, table, deliveries, out);
-        expirySeconds = options.expirySeconds();
+        session = new SessionManager(this, queues, subscriptions);
     }
 
     void open(MqttConnectMessage connect) {
@@ -99,83 +101,36 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
         runFirst(List.of(
                 () -> channel.awaitAdmission(() -> {}),
                 checkAccess,
-                () -> acquireClientId(connect),
+                () -> session.acquire(services.sessions(), connect),
+                () -> state = State.STARTING,
                 queues::remapFilters,
                 checkAccess,
                 queues::deleteStale,
-                this::startSession,
-                () -> {
-                    host.onSessionOpened(isSessionPresent);
-                    isConnected = true;
-                    deliveries.setPaused(false);
-                }));
+                session::start,
+                this::accept));
         commands.drain();
     }
 
-    private void acquireClientId(MqttConnectMessage connect) {
-        Will will =
-                connect.variableHeader().isWillFlag() ? createWill(connect.variableHeader(), connect.payload()) : null;
-        ownership = services.sessions()
-                .open(
-                        new SessionStore.Request(
-                                context.vhost().name(), options.clientId(), options.isCleanStart(), will),
-                        context.executor(),
-                        this::onEvicted);
-        await(ownership.opened(), ignored -> isAcquired = true, error -> {
-            throw new MqttException(
-                    Reason.UNAVAILABLE,
-                    String.valueOf(ClientErrorMapper.toClientError(error).getMessage()));
-        });
-    }
-
-    private Will createWill(MqttConnectVariableHeader flags, MqttConnectPayload payload) {
-        String key = MessageMapper.routingKey(payload.willTopic(), config());
-        byte[] header =
-                MessageMapper.toHeader(flags.willQos(), flags.isWillRetain(), payload.willProperties(), config(), null);
-        byte[] body = payload.willMessageInBytes();
-        MqttException.check(
-                body.length <= context.limits().maxMessageBytes(),
-                Reason.PACKET_TOO_LARGE,
-                "the will exceeds max_message_size");
-        context.permissions()
-                .checkPublish(context.exchangeName(config().exchange()))
-                .check(key);
-        willDelaySeconds = Packet.number(payload.willProperties(), MqttProperties.WILL_DELAY_INTERVAL, 0);
-        return new Will(
-                new Message(config().exchange(), key, header, body, flags.willQos() > 0),
-                flags.isWillRetain(),
-                willDelayMillis());
-    }
-
-    private long willDelayMillis() {
-        return TimeUnit.SECONDS.toMillis(Math.min(willDelaySeconds, expirySeconds));
-    }
-
-    private void onEvicted(SessionStore.Eviction eviction) {
-        fail(
-                eviction == SessionStore.Eviction.TAKEN_OVER
-                        ? new MqttException(Reason.TAKEN_OVER, "another connection uses the same client id")
-                        : new MqttException(Reason.UNAVAILABLE, "this node has lost its MQTT sessions"));
-    }
-
-    private void startSession() {
-        if (options.isCleanStart()) {
-            subscriptions.setExpiry(0);
-        } else {
-            withDefinitions(image -> isSessionPresent = subscriptions.resume(image));
+    private void accept() {
+        host.onSessionOpened(session.isPresent());
+        if (state == State.STARTING) {
+            state = State.CONNECTED;
+            session.accept();
+            deliveries.setPaused(false);
         }
     }
 
     void offer(Packet packet) {
         boolean mayOvertake = switch (packet.type()) {
-            case PUBACK, PUBREC, PUBCOMP, PINGREQ -> isConnected && isOpen();
+            case PUBACK, PUBREC, PUBCOMP, PINGREQ -> isConnected() && isOpen();
             default -> false;
         };
         if (mayOvertake) {
             handle(packet);
         } else if (isOpen()) {
-            isWillDiscarded |= packet.type() == MqttMessageType.DISCONNECT
-                    && disconnectHeader(packet).reasonCode() == 0;
+            if (packet.type() == MqttMessageType.DISCONNECT) {
+                session.onDisconnectReceived(packet);
+            }
             commands.offer(packet, packet.memoryBytes());
         }
     }
@@ -190,7 +145,7 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
         lastUsedMillis = channel.publisher().isInBatch()
                 ? lastUsedMillis
                 : context.clock().currentTimeMillis();
-        if (isAcquired && !ownership().isOwner()) {
+        if (state != State.ACQUIRING && !ownership().isOwner()) {
             commands.close(); // onEvicted follows
         } else if (command instanceof Packet packet) {
             handle(packet);
@@ -206,36 +161,25 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
             case PUBACK, PUBREC, PUBCOMP -> deliveries.onAck(packet);
             case SUBSCRIBE, UNSUBSCRIBE -> subscriptions.handle(packet, services.pacer());
             case PINGREQ -> out.sendPingResponse();
-            case DISCONNECT ->
-                disconnect(Packet.number(
-                        disconnectHeader(packet).properties(), MqttProperties.SESSION_EXPIRY_INTERVAL, expirySeconds));
+            case DISCONNECT -> disconnect();
             default -> throw new MqttException(Reason.PROTOCOL_ERROR, "unexpected " + packet.type());
         }
     }
 
-    private static MqttReasonCodeAndPropertiesVariableHeader disconnectHeader(Packet packet) {
-        return (MqttReasonCodeAndPropertiesVariableHeader) packet.head().variableHeader();
-    }
-
-    private void disconnect(long requestedExpiry) {
-        MqttException.check(
-                requestedExpiry == 0 || options.isPersistent(),
-                Reason.PROTOCOL_ERROR,
-                "DISCONNECT cannot extend a session expiry of 0");
-        expirySeconds = Math.min(requestedExpiry, config().maxSessionExpirySeconds());
+    private void disconnect() {
+        runFirst(List.of(() -> await(publishes.whenDrained(), ignored -> host.onDisconnectPacket())));
+        session.disconnect();
         channel.consumers().markCleanClose();
         deliveries.close();
-        runFirst(List.of(() -> await(publishes.whenDrained(), ignored -> host.onDisconnectPacket())));
-        if (expirySeconds != options.expirySeconds()) {
-            subscriptions.setExpiry(expirySeconds);
-        }
     }
 
     /** Closes the connection once the earlier publishes are acknowledged. */
     @Override
     public void onCommandFailed(Throwable cause) {
         MqttException error = MqttException.of(cause);
-        isWillDiscarded &= error.reason() == Reason.UNAVAILABLE;
+        if (error.reason() != Reason.UNAVAILABLE) {
+            session.onClientError();
+        }
         commands.close();
         afterPublishes(() -> fail(error));
     }
@@ -253,29 +197,26 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
     void close(boolean isNodeUnavailable, Runnable onClosed) {
         commands.close();
         deliveries.close();
-        ClientSession.CloseReason reason = !isConnected || isWillDiscarded
-                ? ClientSession.CloseReason.NORMAL
-                : isNodeUnavailable ? ClientSession.CloseReason.NODE_UNAVAILABLE : ClientSession.CloseReason.ABNORMAL;
-        // A stored session that was resumed with an expiry of 0 ends here. If the deletion fails, its queues expire.
-        if (isConnected && isSessionPresent && expirySeconds == 0 && ownership().isOwner()) {
-            queues.deleteStored(services.definitions().image());
+        ClientSession.CloseReason reason =
+                isConnected() ? session.closeReason(isNodeUnavailable) : ClientSession.CloseReason.REFUSED;
+        if (isConnected()) {
+            session.deleteQueuesIfExpired(services.definitions().image());
         }
+        state = State.CLOSING;
         // The next owner must also wait for a change in progress, which could otherwise hit its queues.
         queues.whenChangesEnded()
                 .whenComplete((ignored, error) -> context.executor()
                         .run(() -> afterPublishes(() -> {
-                            isClosed = true;
+                            state = State.CLOSED;
                             channel.close();
                             channel.release();
-                            if (ownership != null) {
-                                ownership.close(reason, willDelayMillis());
-                            }
+                            session.release(reason);
                             onClosed.run();
                         })));
     }
 
     boolean isConnected() {
-        return isConnected;
+        return state == State.CONNECTED;
     }
 
     boolean isDestinationStalled(String topic) {
@@ -293,7 +234,7 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
     }
 
     List<ChannelStatistics> statistics(InetSocketAddress peer) {
-        return isClosed
+        return state == State.CLOSED
                 ? List.of()
                 : List.of(channel.statistics(peer, isOpen(), lastUsedMillis, services.settleTimeoutMillis()));
     }
@@ -339,7 +280,7 @@ final class MqttChannel implements SessionContext, ChannelCommands.Runner {
 
     @Override
     public ClientSession ownership() {
-        return requireNonNull(ownership);
+        return session.ownership();
     }
 
     @Override

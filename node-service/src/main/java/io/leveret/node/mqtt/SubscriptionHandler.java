@@ -48,13 +48,13 @@ final class SubscriptionHandler {
         }
     }
 
-    /** Consumes the stored queues, and returns whether there are any. */
-    boolean resume(DefinitionsImage image) {
+    /** Consumes the stored queues, if there are any. */
+    void resume(DefinitionsImage image) {
         List<Runnable> steps = new ArrayList<>();
         if (queues.isStored(image, 1)) {
             steps.add(() -> consume(1));
         } else if (!queues.isStored(image, 0)) {
-            return false;
+            return;
         }
         steps.addAll(restore(queues.storedSubscriptions(image)));
         if (session.options().isPersistent()) {
@@ -64,7 +64,6 @@ final class SubscriptionHandler {
             steps.add(() -> consume(0));
         }
         session.runFirst(steps);
-        return true;
     }
 
     /** Adds stored subscriptions to the table, and returns the steps that join the shared ones. */
@@ -78,6 +77,9 @@ final class SubscriptionHandler {
 
     private void consume(int qos) {
         isConsumed[qos] = true;
+        if (session.options().isPersistent()) {
+            session.ownership().lifetime().addQueue(qos);
+        }
         deliveries.consumeOwn(qos);
     }
 

@@ -25,6 +25,7 @@ import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.RetainedReader;
+import io.leveret.node.broker.mqtt.SessionLifetime;
 import io.leveret.node.broker.mqtt.SessionState;
 import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.clients.websocket.Framing;
@@ -587,6 +588,11 @@ class ClientConnectionContractTest {
         }
 
         @Override
+        public SessionLifetime lifetime() {
+            return SessionLifetime.NONE;
+        }
+
+        @Override
         public CompletionStage<Void> opened() {
             return CompletableFuture.completedFuture(null);
         }
@@ -617,7 +623,7 @@ class ClientConnectionContractTest {
         }
 
         @Override
-        public void close(CloseReason reason, long willDelayMillis) {}
+        public void close(CloseReason reason, long willDelayMillis, long expiryMillis) {}
     }
 
     private record Mqtt(MqttClient client) implements Client {

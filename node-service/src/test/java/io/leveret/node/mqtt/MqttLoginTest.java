@@ -216,8 +216,11 @@ class MqttLoginTest extends MqttFixture {
         assertThat(queues()).containsExactly("mqtt-subscription-dev1qos1");
         first.publish("dev2/t", "", RETAIN);
         assertDisconnected(first, 0x87);
-        assertThat(device().withWill("dev1/t", "", 0).tryConnect("dev2", true).code())
-                .isEqualTo(0x87);
+        MqttClient observer = subscriber("dev1/t", 1);
+        device().withWill("dev1/t", "forbidden", 1).connect("dev2", true).close();
+        device().connect("dev2", true);
+        device().withWill("dev1/t", "allowed", 1).connect("dev1", true).close();
+        assertThat(observer.receive().text()).isEqualTo("allowed");
         assertThat(device().connect("dev.*", true).subscribe("dev/+/t", 1)).isEqualTo(0x87);
     }
 

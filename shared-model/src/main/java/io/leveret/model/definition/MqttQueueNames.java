@@ -10,6 +10,11 @@ public final class MqttQueueNames {
 
     private MqttQueueNames() {}
 
+    /** Returns the name of a session's queue for the subscriptions with this QoS. */
+    public static String subscription(String clientId, int qos) {
+        return SUBSCRIPTION_PREFIX + clientId + (qos == 0 ? "qos0" : "qos1");
+    }
+
     public static boolean isSubscription(String queue) {
         return queue.startsWith(SUBSCRIPTION_PREFIX) && (queue.endsWith("qos0") || queue.endsWith("qos1"));
     }

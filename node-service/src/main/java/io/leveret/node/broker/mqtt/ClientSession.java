@@ -17,6 +17,9 @@ public interface ClientSession {
     /** Valid once the session has opened. */
     SessionState state();
 
+    /** Valid once the session has opened. */
+    SessionLifetime lifetime();
+
     /**
      * Stores the retained message for a routing key, or deletes it if the body is empty. Must be called in the task that routes the message, and the caller must account for its memory until the result. The result is false if the store is full or unavailable; the stage never fails.
      */
@@ -40,17 +43,20 @@ public interface ClientSession {
     /**
      * Releases the client id. Idempotent. Call it when the connection's consumers are closed and its publishes have their results, so that neither the will nor the next owner overtakes them.
      *
-     * @param willDelayMillis replaces {@link Will#delayMillis}, because DISCONNECT may change the session expiry
+     * @param willDelayMillis replaces {@link Will#delayMillis}, which depends on the session expiry
+     * @param expiryMillis replaces that of the request, because DISCONNECT may change it
      */
-    void close(CloseReason reason, long willDelayMillis);
+    void close(CloseReason reason, long willDelayMillis, long expiryMillis);
 
-    /** Decides what happens to the will. */
+    /** Decides what happens to the will. The ordinals are sent to other nodes. */
     enum CloseReason {
-        /** A normal DISCONNECT, or the client has had no successful CONNACK. The will is discarded. */
+        /** A normal DISCONNECT. The will is discarded. */
         NORMAL,
         /** A network or protocol error, a takeover, an operator, or DISCONNECT with will. */
         ABNORMAL,
         /** This node stops, drains or is fenced. The will is published unless the client returns in time. */
-        NODE_UNAVAILABLE
+        NODE_UNAVAILABLE,
+        /** The client has had no successful CONNACK. The previous connection's will and expiry time apply again. */
+        REFUSED
     }
 }

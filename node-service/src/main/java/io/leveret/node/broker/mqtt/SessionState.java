@@ -10,6 +10,10 @@ public interface SessionState {
     int MAX_KEY_BYTES = 16;
     /** Enough for a message of 1 MiB with its header. */
     int MAX_VALUE_BYTES = (1 << 20) + (128 << 10);
+    /** More than a session needs for all packet ids of both directions. */
+    int MAX_ENTRIES = 140_000;
+    /** Limits the values of one session, which a connection holds in memory when it resumes. */
+    int MAX_TOTAL_BYTES = 32 << 20;
 
     /** The state of a session that stores nothing. */
     SessionState NONE = new SessionState() {
@@ -40,7 +44,9 @@ public interface SessionState {
 
     /**
      * Sets or deletes an entry, and completes when that is durable. Updates take effect in the order of their calls,
-     * also through a failover. They fail only if the connection has lost its client id, or the store is full.
+     * also through a failover, and those of one task take effect together unless they exceed 256 KiB. They are possible
+     * until the session is closed, even after a takeover. They fail only if the connection has been fenced, or if they
+     * need more space and the session or the store is full.
      *
      * @param key ASCII, at most {@link #MAX_KEY_BYTES}
      * @param value at most {@link #MAX_VALUE_BYTES}, and possibly empty; null deletes the entry

@@ -14,12 +14,22 @@ public interface SessionStore {
      */
     ClientSession open(Request request, SerialExecutor executor, Consumer<Eviction> onEvicted);
 
-    /** @param clientId 1 to 255 bytes of UTF-8 */
+    /**
+     * @param clientId 1 to 233 bytes of UTF-8, without a NUL
+     * @param expiryMillis how long the session outlives the connection
+     */
     record Request(
             VhostName vhost,
             String clientId,
             boolean isCleanStart,
-            @Nullable Will will) {}
+            @Nullable Will will,
+            String user,
+            long expiryMillis) {
+        /** Creates the request for a session that ends with its connection. */
+        public Request(VhostName vhost, String clientId, boolean isCleanStart, @Nullable Will will) {
+            this(vhost, clientId, isCleanStart, will, "", 0);
+        }
+    }
 
     /** Why a connection has lost its client id. */
     enum Eviction {

@@ -13,14 +13,14 @@ import java.util.function.Supplier;
 /**
  * Runs asynchronous operations one at a time per key, and concurrently for different keys. Refuses further ones at {@link #MAX_PENDING_BYTES}. Owned by one executor, on which the operations must complete.
  */
-final class KeyedSerializer<T> {
+final class KeyedSerializer {
     private static final int MAX_PENDING_BYTES = 8 << 20;
     private static final int OVERHEAD_BYTES = 1 << 10;
 
     private record Pending<T>(Supplier<CompletionStage<T>> operation, long bytes, CompletableFuture<T> result) {}
 
     private final SerialExecutor executor;
-    private final Map<String, Map<Object, Pending<T>>> pendingByKey = new HashMap<>();
+    private final Map<String, Map<Object, Pending<?>>> pendingByKey = new HashMap<>();
     private long pendingBytes;
 
     KeyedSerializer(SerialExecutor executor) {
@@ -28,16 +28,17 @@ final class KeyedSerializer<T> {
     }
 
     /** @param id a retry of a pending operation has an equal id, and shares its result */
-    CompletionStage<T> submit(String key, Object id, long bytes, Supplier<CompletionStage<T>> operation) {
-        Pending<T> existing = pendingByKey.getOrDefault(key, Map.of()).get(id);
+    @SuppressWarnings("unchecked") // operations with equal ids have the same type
+    <T> CompletionStage<T> submit(String key, Object id, long bytes, Supplier<CompletionStage<T>> operation) {
+        Pending<?> existing = pendingByKey.getOrDefault(key, Map.of()).get(id);
         if (existing != null) {
-            return existing.result;
+            return (CompletionStage<T>) existing.result;
         } else if (pendingBytes >= MAX_PENDING_BYTES) {
             return CompletableFuture.failedFuture(new QueueUnavailableException("too many requests are pending"));
         }
         Pending<T> pending = new Pending<>(operation, bytes + OVERHEAD_BYTES, new CompletableFuture<>());
         pendingBytes += pending.bytes;
-        Map<Object, Pending<T>> line = pendingByKey.computeIfAbsent(key, ignored -> new LinkedHashMap<>(2));
+        Map<Object, Pending<?>> line = pendingByKey.computeIfAbsent(key, ignored -> new LinkedHashMap<>(2));
         line.put(id, pending);
         if (line.size() == 1) {
             runFirst(key, line);
@@ -47,20 +48,23 @@ final class KeyedSerializer<T> {
 
     /** Fails an operation that waits behind the caller's own. */
     void cancel(String key, Object id) {
-        Pending<T> pending = Objects.requireNonNull(pendingByKey.get(key)).remove(id);
+        Pending<?> pending = Objects.requireNonNull(pendingByKey.get(key)).remove(id);
         if (pending != null) {
             pendingBytes -= pending.bytes;
             pending.result.completeExceptionally(new QueueUnavailableException("the request is obsolete"));
         }
     }
 
-    private void runFirst(String key, Map<Object, Pending<T>> line) {
-        Map.Entry<Object, Pending<T>> first = line.entrySet().iterator().next();
-        Pending<T> pending = first.getValue();
+    private void runFirst(String key, Map<Object, Pending<?>> line) {
+        Map.Entry<Object, Pending<?>> first = line.entrySet().iterator().next();
+        run(key, line, first.getKey(), first.getValue());
+    }
+
+    private <T> void run(String key, Map<Object, Pending<?>> line, Object id, Pending<T> pending) {
         CompletableFuture.completedFuture(pending.operation)
                 .thenCompose(Supplier::get)
                 .whenComplete((value, failure) -> {
-                    line.remove(first.getKey());
+                    line.remove(id);
                     pendingBytes -= pending.bytes;
                     if (line.isEmpty()) {
                         pendingByKey.remove(key);

@@ -44,15 +44,14 @@ final class LeaderDispatcher {
                 : CompletableFuture.failedFuture(QueueUnavailableException.leaderChanged()));
     }
 
-    CompletionStage<Boolean> onCoordinator(
-            VhostName vhost, Function<SessionCoordinator, CompletionStage<Boolean>> action) {
+    <T> CompletionStage<T> onCoordinator(VhostName vhost, Function<SessionCoordinator, CompletionStage<T>> action) {
         return onQueue(
                 MqttQueues.sessions(vhost),
-                queue -> action.apply(coordinators.computeIfAbsent(queue, this::startCoordinator)));
+                queue -> action.apply(coordinators.computeIfAbsent(queue, key -> startCoordinator(vhost, key))));
     }
 
-    private SessionCoordinator startCoordinator(CompactedQueue queue) {
-        SessionCoordinator coordinator = new SessionCoordinator(context, sender, barrier, queue);
+    private SessionCoordinator startCoordinator(VhostName vhost, CompactedQueue queue) {
+        SessionCoordinator coordinator = new SessionCoordinator(context, sender, barrier, vhost, queue);
         queue.executor().execute(() -> tick(queue, coordinator));
         return coordinator;
     }
@@ -60,7 +59,6 @@ final class LeaderDispatcher {
     private void tick(CompactedQueue queue, SessionCoordinator coordinator) {
         if (queue.isClosed()) {
             coordinators.remove(queue);
-            coordinator.shutdown();
         } else {
             queue.executor().schedule(() -> tick(queue, coordinator), TICK_NANOS);
             coordinator.tick();

@@ -10,11 +10,13 @@ import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.mqtt.ClientSession;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.RetainedReader;
+import io.leveret.node.broker.mqtt.SessionLifetime;
 import io.leveret.node.broker.mqtt.SessionRecord;
 import io.leveret.node.broker.mqtt.SessionRecord.Owner;
 import io.leveret.node.broker.mqtt.SessionState;
 import io.leveret.node.broker.mqtt.SessionStore;
 import io.leveret.node.broker.mqtt.SessionStore.Eviction;
+import io.leveret.node.broker.mqtt.StoredSession;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.cluster.metadata.ClusterImage;
@@ -63,7 +65,7 @@ final class LocalSessions {
     CompletionStage<Closure> evict(Owner owner) {
         Session session = sessions.get(owner);
         if (session == null) {
-            return CompletableFuture.completedFuture(Closure.NORMAL);
+            return CompletableFuture.completedFuture(Closure.UNKNOWN);
         }
         CompletableFuture<Closure> result = session.closed.copy();
         session.executor.execute(() -> {
@@ -84,7 +86,7 @@ final class LocalSessions {
         }
     }
 
-    private final class Session implements ClientSession {
+    private final class Session implements ClientSession, ReplicatedSession.Connection {
         private static final Owner UNASSIGNED = new Owner("", 0);
 
         final SerialExecutor executor;
@@ -92,18 +94,28 @@ final class LocalSessions {
         private final CompletableFuture<Void> opened = new CompletableFuture<>();
         private final VhostName vhost;
         private final String clientId;
+        private final String user;
+        private final long expiryMillis;
         private final Consumer<Eviction> onEvicted;
         private Owner owner = UNASSIGNED;
         /** The session queue when the owner was assigned. */
         private @Nullable QueuePlacement origin;
 
+        /** Null if the connection has nothing to store, to restore or to cancel. */
+        private @Nullable ReplicatedSession stored;
+
         private boolean isEvicted;
+        private boolean isClosing;
+        /** Whether the last request to open was sent with the feature flag for stored sessions. */
+        private boolean storesSessions;
         /** Whether a coordinator may have received the request to open. */
         private boolean mayBeRecorded;
 
         Session(SessionStore.Request request, SerialExecutor executor, Consumer<Eviction> onEvicted) {
             this.vhost = request.vhost();
             this.clientId = request.clientId();
+            this.user = request.user();
+            this.expiryMillis = request.expiryMillis();
             this.executor = executor;
             this.onEvicted = onEvicted;
         }
@@ -113,7 +125,7 @@ final class LocalSessions {
                     .ensure(vhost)
                     .whenCompleteAsync(
                             (epoch, failure) -> {
-                                if (closed.isDone()) {
+                                if (isClosing) {
                                     return;
                                 }
                                 if (failure != null && Causes.unwrap(failure) instanceof BrokerException refusal) {
@@ -124,37 +136,61 @@ final class LocalSessions {
                                     owner = new Owner(epoch, lastNumber.incrementAndGet());
                                     origin = context.store().cluster().placement(MqttQueues.sessions(vhost));
                                     sessions.put(owner, this);
-                                    SessionRecord record =
-                                            new SessionRecord(owner, SessionRecord.State.CONNECTED, 0, request.will());
-                                    sendOpen(new MqttRequest.Open(vhost, clientId, request.isCleanStart(), record), 0);
+                                    sendOpen(request, 0);
                                 }
                             },
                             executor);
         }
 
-        private void sendOpen(MqttRequest.Open request, int attempt) {
+        private void sendOpen(SessionStore.Request request, int attempt) {
             if (isFenced()) {
                 evict(Eviction.FENCED);
             }
-            if (isEvicted || closed.isDone()) {
+            if (isEvicted || isClosing) {
                 return;
             }
             boolean wasSent = mayBeRecorded;
             mayBeRecorded = true;
-            sender.sendToLeader(MqttQueues.sessions(vhost), request, executor).thenAccept(response -> {
-                if (!(response instanceof PeerResponse.Success success)) {
-                    mayBeRecorded = wasSent || !(response instanceof PeerResponse.NotSent);
-                    retry(attempt, () -> sendOpen(request, attempt + 1));
-                } else if (!RecordReader.of(success.payload()).getFlag()) {
-                    opened.completeExceptionally(new BrokerException(
-                            BrokerException.Kind.RESOURCE_ERROR,
-                            "queue " + MqttQueues.sessions(vhost)
-                                    + " has no room for another client. Raise the nodes' heap. If a"
-                                    + " node has been down since the whole cluster was, start or forget it instead"));
-                } else if (isOwner()) {
-                    opened.complete(null);
-                }
-            });
+            storesSessions = context.storesSessions();
+            SessionRecord record = new SessionRecord(owner, SessionRecord.State.CONNECTED, 0, request.will())
+                    .withSession(storesSessions && expiryMillis > 0 ? StoredSession.create(user, expiryMillis) : null);
+            send(new MqttRequest.Open(vhost, clientId, request.isCleanStart(), record, storesSessions ? user : null))
+                    .thenAccept(response -> {
+                        if (response instanceof PeerResponse.Success success) {
+                            onOpened(OpenResult.read(RecordReader.of(success.payload())), request.isCleanStart());
+                        } else {
+                            mayBeRecorded = wasSent || !(response instanceof PeerResponse.NotSent);
+                            retry(attempt, () -> sendOpen(request, attempt + 1));
+                        }
+                    });
+        }
+
+        private void onOpened(OpenResult result, boolean isCleanStart) {
+            if (!result.isAdmitted()) {
+                opened.completeExceptionally(new BrokerException(
+                        BrokerException.Kind.RESOURCE_ERROR,
+                        "queue " + MqttQueues.sessions(vhost)
+                                + " has no room for another client. Raise the nodes' heap. If a"
+                                + " node has been down since the whole cluster was, start or forget it instead"));
+                return;
+            }
+            SessionLifetime.Status status = result.previous().status();
+            boolean isTransient = isCleanStart
+                    && expiryMillis == 0
+                    && status == SessionLifetime.Status.ABSENT
+                    && !result.hasPendingWill();
+            stored = storesSessions && !isTransient && isOwner() ? new ReplicatedSession(this, result) : null;
+            if (stored != null && result.hasEntries() && !isCleanStart && status == SessionLifetime.Status.RESUMABLE) {
+                stored.restore(this::completeOpen);
+            } else {
+                completeOpen();
+            }
+        }
+
+        private void completeOpen() {
+            if (isOwner()) {
+                opened.complete(null);
+            }
         }
 
         private void retry(int attempt, Runnable task) {
@@ -174,7 +210,7 @@ final class LocalSessions {
         }
 
         void evict(Eviction cause) {
-            if (!isEvicted && !closed.isDone()) {
+            if (!isEvicted && !isClosing) {
                 isEvicted = true;
                 onEvicted.accept(cause);
             }
@@ -187,12 +223,62 @@ final class LocalSessions {
 
         @Override
         public boolean isOwner() {
-            return !isEvicted && !closed.isDone() && context.isActive(owner.epoch());
+            return !isEvicted && !isClosing && context.isActive(owner.epoch());
         }
 
         @Override
         public SessionState state() {
-            return SessionState.NONE;
+            return stored == null ? SessionState.NONE : stored;
+        }
+
+        @Override
+        public SessionLifetime lifetime() {
+            return stored == null ? SessionLifetime.NONE : stored;
+        }
+
+        @Override
+        public VhostName vhost() {
+            return vhost;
+        }
+
+        @Override
+        public String clientId() {
+            return clientId;
+        }
+
+        @Override
+        public Owner owner() {
+            return owner;
+        }
+
+        @Override
+        public String user() {
+            return user;
+        }
+
+        @Override
+        public long expiryMillis() {
+            return expiryMillis;
+        }
+
+        @Override
+        public SerialExecutor executor() {
+            return executor;
+        }
+
+        @Override
+        public boolean isLost() {
+            return isFenced() || context.store().image().role(vhost) == VhostReplicationState.Role.PASSIVE;
+        }
+
+        @Override
+        public void onLost() {
+            evict(Eviction.FENCED);
+        }
+
+        @Override
+        public CompletionStage<PeerResponse> send(MqttRequest request) {
+            return sender.sendToLeader(MqttQueues.sessions(vhost), request, executor);
         }
 
         @Override
@@ -218,11 +304,22 @@ final class LocalSessions {
         }
 
         @Override
-        public void close(CloseReason reason, long willDelayMillis) {
-            Closure closure = new Closure(reason, willDelayMillis);
-            if (closed.complete(closure)) {
-                sendClose(new MqttRequest.Close(vhost, clientId, owner, closure), 0);
+        public void close(CloseReason reason, long willDelayMillis, long finalExpiryMillis) {
+            if (isClosing) {
+                return;
             }
+            isClosing = true;
+            Closure closure = new Closure(reason, willDelayMillis, finalExpiryMillis);
+            if (stored == null) {
+                release(storesSessions ? closure : closure.withoutSession());
+            } else {
+                stored.close(() -> release(closure));
+            }
+        }
+
+        private void release(Closure closure) {
+            closed.complete(closure);
+            sendClose(new MqttRequest.Close(vhost, clientId, owner, closure), 0);
         }
 
         private void sendClose(MqttRequest.Close request, int attempt) {
@@ -235,7 +332,7 @@ final class LocalSessions {
                 executor.schedule(() -> sendClose(request, attempt), PASSIVE_RETRY_NANOS);
                 return;
             }
-            sender.sendToLeader(MqttQueues.sessions(vhost), request, executor).thenAccept(response -> {
+            send(request).thenAccept(response -> {
                 if (response instanceof PeerResponse.Success) {
                     sessions.remove(owner);
                 } else {

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.mqtt;
 
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ConnectionEpochs;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -25,5 +26,9 @@ public record MqttContext(
         long willGraceMillis) {
     boolean isActive(String epoch) {
         return ConnectionEpochs.isActive(store.cluster(), epoch);
+    }
+
+    boolean storesSessions() {
+        return store.cluster().isEnabled(Feature.MQTT_SESSIONS);
     }
 }

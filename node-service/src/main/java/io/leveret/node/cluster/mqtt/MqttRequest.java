@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.mqtt.RetainedReader.Range;
 import io.leveret.node.broker.mqtt.SessionRecord;
 import io.leveret.node.broker.mqtt.SessionRecord.Owner;
+import io.leveret.node.broker.mqtt.StoredSession;
 import io.leveret.node.cluster.replication.leader.KeySnapshots;
 import java.util.List;
 import java.util.Objects;
@@ -18,21 +19,100 @@ sealed interface MqttRequest {
     int EVICT = 3;
     int READ = 4;
     int FLUSH = 5;
+    int OPEN_STORED = 6;
+    int UPDATE = 7;
+    int AMEND = 8;
+    int RESTORE = 9;
     int READ_SNAPSHOT = 10;
     int CLOSE_SNAPSHOT = 11;
     int FLUSH_ROUTING = 12;
 
     void write(RecordWriter out);
 
-    /** Makes a connection the owner of a client id. */
-    record Open(VhostName vhost, String clientId, boolean isCleanStart, SessionRecord record) implements MqttRequest {
+    /**
+     * Makes a connection the owner of a client id.
+     *
+     * @param user null if the sender lacks the feature flag for stored sessions
+     */
+    record Open(
+            VhostName vhost,
+            String clientId,
+            boolean isCleanStart,
+            SessionRecord record,
+            @Nullable String user) implements MqttRequest {
+        boolean storesSessions() {
+            return user != null;
+        }
+
         @Override
         public void write(RecordWriter out) {
-            out.putByte(OPEN);
+            out.putByte(user == null ? OPEN : OPEN_STORED);
             out.putText(vhost.value());
             out.putText(clientId);
             out.putFlag(isCleanStart);
             out.putBytes(record.encode());
+            if (user != null) {
+                out.putText(user);
+            }
+        }
+    }
+
+    /** The connection that makes a change, and the number of that change. */
+    record Origin(VhostName vhost, String clientId, Owner owner, long sequence) {
+        void write(RecordWriter out) {
+            out.putText(vhost.value());
+            out.putText(clientId);
+            owner.write(out);
+            out.putVarint(sequence);
+        }
+
+        static Origin read(RecordReader in) {
+            return new Origin(new VhostName(in.getText()), in.getText(), Owner.read(in), in.getVarint());
+        }
+    }
+
+    /** Changes a session, if the connection still owns it and has made no later change. */
+    sealed interface Change extends MqttRequest {
+        Origin origin();
+    }
+
+    /** Sets and deletes entries, atomically. */
+    record Update(Origin origin, EntryChanges changes) implements Change {
+        @Override
+        public void write(RecordWriter out) {
+            out.putByte(UPDATE);
+            origin.write(out);
+            changes.write(out);
+        }
+    }
+
+    /**
+     * Replaces the session in the connection's record.
+     *
+     * @param isAccepted true also cancels the previous connection's will, and false also deletes the entries
+     */
+    record Amend(
+            Origin origin, boolean isAccepted, @Nullable StoredSession session) implements Change {
+        @Override
+        public void write(RecordWriter out) {
+            out.putByte(AMEND);
+            origin.write(out);
+            out.putFlag(isAccepted);
+            out.putFlag(session != null);
+            if (session != null) {
+                session.write(out);
+            }
+        }
+    }
+
+    /** Reads a page of a session's entries. The name is empty for the first page. */
+    record Restore(VhostName vhost, String clientId, String afterName) implements MqttRequest {
+        @Override
+        public void write(RecordWriter out) {
+            out.putByte(RESTORE);
+            out.putText(vhost.value());
+            out.putText(clientId);
+            out.putText(afterName);
         }
     }
 
@@ -138,8 +218,16 @@ sealed interface MqttRequest {
     static MqttRequest read(RecordReader in) {
         int type = in.getByte();
         return switch (type) {
-            case OPEN ->
-                new Open(new VhostName(in.getText()), in.getText(), in.getFlag(), SessionRecord.decode(in.getBytes()));
+            case OPEN, OPEN_STORED ->
+                new Open(
+                        new VhostName(in.getText()),
+                        in.getText(),
+                        in.getFlag(),
+                        SessionRecord.decode(in.getBytes()),
+                        type == OPEN ? null : in.getText());
+            case UPDATE -> new Update(Origin.read(in), EntryChanges.read(in));
+            case AMEND -> new Amend(Origin.read(in), in.getFlag(), in.getFlag() ? StoredSession.read(in) : null);
+            case RESTORE -> new Restore(new VhostName(in.getText()), in.getText(), in.getText());
             case CLOSE -> new Close(new VhostName(in.getText()), in.getText(), Owner.read(in), Closure.read(in));
             case EVICT -> new Evict(Owner.read(in));
             case READ ->

@@ -78,7 +78,13 @@ public final class MqttService implements SessionStore, RetainedStore {
     private CompletionStage<ByteBuffer> handle(MqttRequest request) {
         if (request instanceof MqttRequest.Open open) {
             return leaders.onCoordinator(open.vhost(), coordinator -> coordinator.open(open))
-                    .thenApply(isAccepted -> RequestSender.encode(out -> out.putFlag(isAccepted)));
+                    .thenApply(result -> RequestSender.encode(result::write));
+        } else if (request instanceof MqttRequest.Change change) {
+            return leaders.onCoordinator(change.origin().vhost(), coordinator -> coordinator.change(change))
+                    .thenApply(result -> RequestSender.encode(out -> out.putByte(result.ordinal())));
+        } else if (request instanceof MqttRequest.Restore restore) {
+            return leaders.onCoordinator(restore.vhost(), coordinator -> coordinator.restore(restore))
+                    .thenApply(page -> RequestSender.encode(page::write));
         } else if (request instanceof MqttRequest.Close close) {
             return leaders.onCoordinator(close.vhost(), coordinator -> coordinator.close(close))
                     .thenApply(ignored -> ByteBuffer.allocate(0));

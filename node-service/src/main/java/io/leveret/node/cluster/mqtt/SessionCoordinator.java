@@ -2,161 +2,277 @@ package io.leveret.node.cluster.mqtt;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.leveret.model.Backoff;
 import io.leveret.model.Causes;
-import io.leveret.node.broker.message.Message;
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.MqttQueueNames;
+import io.leveret.node.broker.definitions.DefinitionsImage;
+import io.leveret.node.broker.mqtt.SessionKeys;
+import io.leveret.node.broker.mqtt.SessionLifetime.Previous;
+import io.leveret.node.broker.mqtt.SessionLifetime.Status;
 import io.leveret.node.broker.mqtt.SessionRecord;
 import io.leveret.node.broker.mqtt.SessionRecord.State;
+import io.leveret.node.broker.mqtt.StoredSession;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.queue.core.LiveMessage;
+import io.leveret.node.cluster.replication.core.MessageCopy;
 import io.leveret.node.cluster.replication.leader.CompactedQueue;
-import io.leveret.node.runtime.Cancellable;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides who owns each client id of a vhost, and when its will is published, while this node leads the session queue.
+ * Decides who owns each client id of a vhost, when its will is published, and when its session ends, while this node
+ * leads the session queue.
  *
  * <pre>
- * open ─► CONNECTED ─normal close─► deleted
- *           ├─abnormal close─► DISCONNECTED ─will delay─┬─► DUE ─targets confirm─► removed
- *           └─node is lost───► ORPHANED ─────grace time─┘
+ * open ─► CONNECTED ─normal close────────────────────────────────────► DISCONNECTED, ─expiry─► deleted
+ *           ├─abnormal close─► DISCONNECTED ─will delay─┬─► MOVING ─►  without a will
+ *           ├─node is lost───► ORPHANED ─────grace time─┘
+ *           └─refused────────► the state before the open
  * </pre>
  *
- * Each state is durable before it has an effect, so the next leader can continue from the records alone. An operation that fails is repeated from its start. Owned by the queue's executor. Holds a timer per pending will.
+ * Each state is durable before it has an effect, so the next leader can continue from the records alone. An operation
+ * that fails is repeated from its start. Owned by the queue's executor. Holds a review time per disconnected client.
  */
 final class SessionCoordinator {
     private static final Logger LOG = LoggerFactory.getLogger(SessionCoordinator.class);
     private static final long RETRY_MILLIS = 500;
-    private static final Backoff WILL_POLL_NANOS =
-            new Backoff(TimeUnit.MILLISECONDS.toNanos(2), TimeUnit.MILLISECONDS.toNanos(100));
-    /** About a second, in which a will reaches all targets that are available. */
-    private static final int MAX_WILL_POLLS = 15;
+    private static final long MAX_QUEUE_POLL_MILLIS = 60_000;
+    /** Leaves most of the serializer's capacity to the clients. */
+    private static final int MAX_CONCURRENT_REVIEWS = 2048;
+    /** A known client with a record of this size may connect although the queue is full. */
+    private static final int SMALL_RECORD_BYTES = 4 << 10;
 
     private final MqttContext context;
     private final RequestSender sender;
-    private final PublishBarrier barrier;
+    private final VhostName vhost;
     private final CompactedQueue queue;
-    private final KeyedSerializer<Boolean> operations;
-    private final Map<String, Cancellable> timers = new HashMap<>();
+    private final SessionTable table;
+    private final WillPublisher wills;
+    private final SessionUpdater updater;
+    private final KeyedSerializer operations;
+    private final ReviewSchedule reviews = new ReviewSchedule();
     /** The active epochs that records are known to have. The end of one starts a scan. */
     private final Set<String> epochs = new HashSet<>();
 
     private int loadCount;
+    private int runningReviews;
     private long servingSinceMillis;
     private boolean needsScan;
     private boolean isScanning;
 
-    SessionCoordinator(MqttContext context, RequestSender sender, PublishBarrier barrier, CompactedQueue queue) {
+    SessionCoordinator(
+            MqttContext context, RequestSender sender, PublishBarrier barrier, VhostName vhost, CompactedQueue queue) {
         this.context = context;
         this.sender = sender;
-        this.barrier = barrier;
+        this.vhost = vhost;
         this.queue = queue;
-        this.operations = new KeyedSerializer<>(queue.executor());
+        this.table = new SessionTable(queue);
+        this.wills = new WillPublisher(context, barrier, queue, table);
+        this.updater = new SessionUpdater(context, queue, table, wills);
+        this.operations = new KeyedSerializer(queue.executor());
+        this.servingSinceMillis = now();
     }
 
-    /** Completes with false if the queue has no room for the client. */
-    CompletionStage<Boolean> open(MqttRequest.Open request) {
+    CompletionStage<OpenResult> open(MqttRequest.Open request) {
         String clientId = request.clientId();
         SessionRecord.Owner owner = request.record().owner();
-        byte[] value = request.record().encode();
-        return submit(clientId, owner, 2L * value.length, previous -> {
+        int bytes = request.record().encode().length;
+        return submit(clientId, owner, 2L * bytes, previous -> {
             if (!context.isActive(owner.epoch())) {
                 throw new QueueUnavailableException("the connection epoch has ended");
+            } else if (request.storesSessions() != context.storesSessions()) {
+                throw new QueueUnavailableException("a feature flag is being enabled");
             } else if (previous != null && previous.owner().equals(owner)) {
-                return queue.whenDurable().thenApply(ignored -> true);
-            } else if (!queue.checkCapacity(clientId, value.length)) {
-                return completedFuture(false);
+                return reopen(request, previous);
+            } else if ((previous == null || bytes > SMALL_RECORD_BYTES) && !queue.checkCapacity(clientId, bytes)) {
+                return completedFuture(OpenResult.FULL);
+            } else if (previous == null) {
+                return wills.resume(clientId).thenCompose(ignored -> claim(request, null));
             }
-            return (previous == null ? completedFuture(true) : displace(request, previous)).thenCompose(ignored -> {
-                CompletionStage<Void> stored = queue.put(clientId, value);
-                cancelTimer(clientId);
-                epochs.add(owner.epoch());
-                return stored.thenApply(done -> true);
-            });
+            return disconnect(clientId, previous)
+                    .thenCompose(closed -> publishIfDue(clientId, closed, request))
+                    .thenCompose(closed -> claim(request, closed));
         });
     }
 
-    /** Ends the previous connection, and publishes its will unless the new connection cancels it. */
-    private CompletionStage<Boolean> displace(MqttRequest.Open request, SessionRecord previous) {
-        if (previous.state() == State.CONNECTED) {
-            return new OwnerEviction(context, sender, queue, previous).start().thenCompose(closure -> {
-                // A retry of the evicted connection would evict its successor in turn.
-                operations.cancel(request.clientId(), previous.owner());
-                SessionRecord closed = apply(closure, previous);
-                return closed != null && precedes(closed, request)
-                        ? markDue(request.clientId(), closed, true)
-                        : completedFuture(true);
-            });
-        } else if (previous.state() == State.DUE) {
-            return publishWill(request.clientId(), true);
+    /** Handles a repeated request. Its first attempt may have preceded the feature flag. */
+    private CompletionStage<OpenResult> reopen(MqttRequest.Open request, SessionRecord record) {
+        StoredSession session = request.record().session();
+        if (record.state() == State.CONNECTED && record.session() == null && session != null) {
+            table.writeRecord(request.clientId(), record.withSession(session));
         }
-        return precedes(previous, request) ? markDue(request.clientId(), previous, true) : completedFuture(true);
+        return respond(request, record);
     }
 
-    /** Whether the will of a closed connection must be published before the new one is accepted. */
-    private boolean precedes(SessionRecord closed, MqttRequest.Open request) {
-        return closed.state() == State.DUE
-                || (closed.state() == State.DISCONNECTED && (request.isCleanStart() || closed.dueAtMillis() <= now()));
+    /** Ends the record's connection, if it has one, and completes with the record that results. */
+    private CompletionStage<SessionRecord> disconnect(String clientId, SessionRecord record) {
+        if (record.state() != State.CONNECTED) {
+            return completedFuture(record);
+        }
+        return new OwnerEviction(context, sender, queue, record).start().thenCompose(closure -> {
+            // A retry of the evicted connection would evict its successor in turn.
+            operations.cancel(clientId, record.owner());
+            // The connection may have amended its record in the meantime.
+            return table.readRecord(clientId)
+                    .thenApply(current -> writeClosed(clientId, current == null ? record : current, closure));
+        });
     }
 
-    CompletionStage<Boolean> close(MqttRequest.Close request) {
+    private SessionRecord writeClosed(String clientId, SessionRecord record, Closure closure) {
+        SessionRecord closed = closure.applyTo(record, now(), context.willGraceMillis());
+        SessionRecord kept = closed.withSession(liveSession(clientId, closed));
+        updater.onOwnerChanged(clientId);
+        table.writeRecord(clientId, kept);
+        return kept;
+    }
+
+    /**
+     * Publishes the will of a closed connection if its time has come, or if a clean start ends its delay. Completes with
+     * the record that remains.
+     */
+    private CompletionStage<SessionRecord> publishIfDue(
+            String clientId, SessionRecord closed, MqttRequest.@Nullable Open successor) {
+        boolean endsDelay = successor != null && successor.isCleanStart() && closed.state() == State.DISCONNECTED;
+        if (closed.will() != null && (endsDelay || willDueAtMillis(closed) <= now())) {
+            return wills.publish(clientId, closed, successor != null).thenApply(ignored -> closed.withoutWill());
+        }
+        return wills.resume(clientId).thenApply(ignored -> closed);
+    }
+
+    private long willDueAtMillis(SessionRecord closed) {
+        return switch (closed.state()) {
+            case DUE, MOVING -> 0;
+            // The grace time counts only while the client could have returned.
+            case ORPHANED -> Math.max(closed.dueAtMillis(), servingSinceMillis + context.willGraceMillis());
+            default -> closed.dueAtMillis();
+        };
+    }
+
+    /** Records the new owner, together with the session and the pending will that a refusal must restore. */
+    private CompletionStage<OpenResult> claim(MqttRequest.Open request, @Nullable SessionRecord closed) {
+        String clientId = request.clientId();
+        StoredSession requested = request.record().session();
+        StoredSession previous = closed == null ? null : liveSession(clientId, closed);
+        boolean keepsWill = closed != null && closed.will() != null && request.storesSessions();
+        SessionRecord record = request.record()
+                .withSession(
+                        previous == null
+                                ? requested
+                                : previous.withExpiry(requested == null ? 0 : requested.expiryMillis()))
+                .withDisplaced(closed != null && keepsWill ? closed.withSession(null) : null);
+        return (previous == null ? table.clear(clientId, () -> {}) : table.recover(clientId)).thenCompose(ignored -> {
+            updater.onOwnerChanged(clientId);
+            table.writeRecord(clientId, record);
+            reviews.remove(clientId);
+            epochs.add(record.owner().epoch());
+            return respond(request, record);
+        });
+    }
+
+    private CompletionStage<OpenResult> respond(MqttRequest.Open request, SessionRecord record) {
+        OpenResult result = new OpenResult(
+                true,
+                describe(record.session(), request.user()),
+                table.hasEntries(request.clientId()),
+                record.displaced() != null || wills.isPublishing(request.clientId()));
+        return queue.whenDurable().thenApply(ignored -> result);
+    }
+
+    private Previous describe(@Nullable StoredSession session, @Nullable String user) {
+        if (session == null || session.isNew()) {
+            return Previous.NONE;
+        } else if (session.queues() != 0) {
+            return new Previous(session.isExpired(now()) ? Status.EXPIRED : Status.RESUMABLE, session.queues());
+        }
+        // The permissions on its queues protect a session. Without queues, only its user may see or plant its state.
+        boolean isUsable = !session.isExpired(now()) && session.user().equals(user);
+        return new Previous(isUsable ? Status.RESUMABLE : Status.UNUSABLE, 0);
+    }
+
+    /**
+     * Returns the session of a disconnected client, or null if it has ended. An expired one stays until its queues have
+     * expired too, which a failover postpones, so that nobody resumes them without their entries.
+     */
+    private @Nullable StoredSession liveSession(String clientId, SessionRecord closed) {
+        StoredSession session = closed.session();
+        if (session == null || !session.isExpired(now())) {
+            return session;
+        }
+        DefinitionsImage image = context.store().image();
+        for (int qos = 0; qos <= 1; qos++) {
+            QueueName name = new QueueName(vhost, MqttQueueNames.subscription(clientId, qos));
+            if ((session.queues() & (1 << qos)) != 0 && image.queue(name) != null) {
+                return session;
+            }
+        }
+        return null;
+    }
+
+    CompletionStage<Void> close(MqttRequest.Close request) {
+        String clientId = request.clientId();
         return submit(
-                request.clientId(),
+                clientId,
                 request,
                 0,
                 record -> record != null
                                 && record.state() == State.CONNECTED
                                 && record.owner().equals(request.owner())
-                        ? onClosed(request.clientId(), record, request.closure())
-                        : queue.whenDurable().thenApply(ignored -> true));
+                        ? advance(clientId, writeClosed(clientId, record, request.closure()))
+                        : queue.whenDurable());
     }
 
-    private CompletionStage<Boolean> onClosed(String clientId, SessionRecord record, Closure closure) {
-        SessionRecord closed = apply(closure, record);
-        if (closed == null) {
-            return queue.delete(clientId).thenApply(ignored -> true);
-        }
-        scheduleReview(clientId, closed.dueAtMillis() - now());
-        return queue.put(clientId, closed.encode()).thenApply(ignored -> true);
+    CompletionStage<UpdateResult> change(MqttRequest.Change request) {
+        return updater.submit(request);
     }
 
-    private @Nullable SessionRecord apply(Closure closure, SessionRecord record) {
-        return closure.applyTo(record, now(), context.willGraceMillis());
+    CompletionStage<EntryChanges> restore(MqttRequest.Restore request) {
+        return table.readEntries(request.clientId(), request.afterName());
     }
 
-    /** Looks for records that need a timer: those of an earlier leader, and those of an epoch that has ended. */
+    /** Starts the reviews that are due, and scans for the records of an earlier leader or of an epoch that has ended. */
     void tick() {
         if (loadCount == 0 || !queue.isServing()) {
             servingSinceMillis = now();
         }
-        needsScan |= epochs.removeIf(epoch -> !context.isActive(epoch)) || loadCount != queue.loadCount();
-        loadCount = queue.loadCount();
+        if (loadCount != queue.loadCount()) {
+            loadCount = queue.loadCount();
+            needsScan = true;
+            updater.onReloaded();
+        }
+        needsScan |= epochs.removeIf(epoch -> !context.isActive(epoch));
         if (needsScan && !isScanning && queue.isServing()) {
             needsScan = false;
             isScanning = true;
-            queue.scan(copy -> onScanned(copy.message()), () -> isScanning = false);
+            queue.scan(this::onScanned, () -> {
+                isScanning = false;
+                startReviews();
+            });
         }
+        startReviews();
     }
 
-    private void onScanned(Message message) {
-        if (message.body().length > 0) {
-            SessionRecord record = SessionRecord.decode(message.body());
-            if (isConnected(record)) {
-                epochs.add(record.owner().epoch());
-            } else if (!timers.containsKey(message.routingKey())) {
-                scheduleReview(message.routingKey(), 0);
+    private void onScanned(MessageCopy copy) {
+        String key = copy.message().routingKey();
+        String clientId = SessionKeys.clientIdOf(key);
+        if (copy.message().body().length == 0) {
+            return;
+        } else if (!SessionKeys.isRecord(key)) {
+            if (key.equals(SessionKeys.will(clientId)) || queue.find(clientId) == null) {
+                reviews.add(clientId, 0);
             }
+            return;
+        }
+        SessionRecord record = SessionRecord.decode(copy.message().body());
+        if (isConnected(record)) {
+            epochs.add(record.owner().epoch());
+        } else {
+            reviews.add(clientId, record.state() == State.CONNECTED ? 0 : nextReviewMillis(record));
         }
     }
 
@@ -165,111 +281,68 @@ final class SessionCoordinator {
                 && context.isActive(record.owner().epoch());
     }
 
-    private void scheduleReview(String clientId, long delayMillis) {
-        cancelTimer(clientId);
-        if (!queue.isClosed()) {
-            timers.put(
-                    clientId,
-                    queue.executor()
-                            .schedule(() -> review(clientId), TimeUnit.MILLISECONDS.toNanos(Math.max(0, delayMillis))));
+    private long nextReviewMillis(SessionRecord closed) {
+        StoredSession session = closed.session();
+        long millis = closed.will() == null ? Long.MAX_VALUE : willDueAtMillis(closed);
+        if (session == null) {
+            return millis;
+        }
+        long overdueMillis = now() - session.expiresAtMillis();
+        return Math.min(
+                millis,
+                overdueMillis < 0
+                        ? session.expiresAtMillis()
+                        : now() + Math.min(overdueMillis, MAX_QUEUE_POLL_MILLIS));
+    }
+
+    private void startReviews() {
+        // Bounds the task as well, because a review may complete immediately.
+        for (int i = runningReviews; i < MAX_CONCURRENT_REVIEWS && queue.isServing(); i++) {
+            String clientId = reviews.pollDue(now());
+            if (clientId == null) {
+                return;
+            }
+            runningReviews++;
+            submit(clientId, new Object(), 0, record -> review(clientId, record))
+                    .whenComplete((ignored, failure) -> runningReviews--);
         }
     }
 
-    private void cancelTimer(String clientId) {
-        Cancellable timer = timers.remove(clientId);
-        if (timer != null) {
-            timer.cancel();
+    private CompletionStage<Void> review(String clientId, @Nullable SessionRecord record) {
+        if (record == null) {
+            return wills.resume(clientId).thenCompose(ignored -> table.clear(clientId, () -> {}));
+        } else if (isConnected(record)) {
+            return wills.resume(clientId);
         }
+        return disconnect(clientId, record).thenCompose(closed -> advance(clientId, closed));
     }
 
-    private void review(String clientId) {
-        timers.remove(clientId);
-        submit(clientId, new Object(), 0, record -> advance(clientId, record));
-    }
-
-    /** Takes the next step for a client that is gone. */
-    private CompletionStage<Boolean> advance(String clientId, @Nullable SessionRecord record) {
-        if (record == null || isConnected(record)) {
-            return completedFuture(true);
-        } else if (record.state() == State.CONNECTED) {
-            return new OwnerEviction(context, sender, queue, record)
-                    .start()
-                    .thenCompose(closure -> onClosed(clientId, record, closure));
-        } else if (record.state() == State.DUE) {
-            return publishWill(clientId, false);
-        }
-        // The grace time counts only while the client could have returned.
-        long dueAtMillis = record.state() == State.ORPHANED
-                ? Math.max(record.dueAtMillis(), servingSinceMillis + context.willGraceMillis())
-                : record.dueAtMillis();
-        if (dueAtMillis <= now()) {
-            return markDue(clientId, record, false);
-        }
-        scheduleReview(clientId, dueAtMillis - now());
-        return completedFuture(true);
-    }
-
-    private CompletionStage<Boolean> markDue(String clientId, SessionRecord record, boolean hasReturned) {
-        return queue.put(clientId, record.with(State.DUE, now()).encode())
-                .thenCompose(ignored -> publishWill(clientId, hasReturned));
-    }
-
-    /**
-     * Sends a due will as a dead letter, which its targets deduplicate, and refuse from a former leader. If the client has returned, completes only when the will can no longer arrive after that client's next messages.
-     */
-    private CompletionStage<Boolean> publishWill(String clientId, boolean hasReturned) {
-        return queue.whenDurable()
-                .thenCompose(ignored -> {
-                    queue.deadLetter(clientId);
-                    Runnable onDone = barrier.track();
-                    return awaitWill(clientId, false).whenComplete((hasLeft, failure) -> onDone.run());
+    /** Takes the next steps for a client that is gone. */
+    private CompletionStage<Void> advance(String clientId, SessionRecord closed) {
+        return publishIfDue(clientId, closed, null)
+                .thenCompose(remaining -> {
+                    SessionRecord kept = remaining.withSession(liveSession(clientId, remaining));
+                    if (kept.session() == null && remaining.session() != null) {
+                        table.writeRecord(clientId, kept);
+                    }
+                    if (kept.session() != null || kept.will() != null) {
+                        reviews.add(clientId, nextReviewMillis(kept));
+                    }
+                    return kept.session() == null ? table.clear(clientId, () -> {}) : completedFuture(null);
                 })
-                .thenCompose(hasLeft -> hasLeft || !hasReturned ? completedFuture(true) : awaitWill(clientId, true));
-    }
-
-    /** Completes with true once the will has left. Unless it is withdrawing, completes with false after a second. */
-    private CompletionStage<Boolean> awaitWill(String clientId, boolean isWithdrawing) {
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
-        pollWill(clientId, isWithdrawing, 0, result);
-        return result;
-    }
-
-    private void pollWill(String clientId, boolean isWithdrawing, int polls, CompletableFuture<Boolean> result) {
-        if (!queue.isServing()) {
-            result.completeExceptionally(QueueUnavailableException.leaderChanged());
-            return;
-        }
-        if (isWithdrawing) {
-            // A subscriber without a leader must not lock the client out, nor learn later that it is offline.
-            queue.withdrawIfBlocked(clientId);
-        }
-        boolean hasLeft = queue.find(clientId) == null;
-        if (hasLeft || (!isWithdrawing && polls >= MAX_WILL_POLLS)) {
-            result.complete(hasLeft);
-        } else {
-            queue.executor()
-                    .schedule(() -> pollWill(clientId, isWithdrawing, polls + 1, result), WILL_POLL_NANOS.delay(polls));
-        }
+                .thenCompose(ignored -> queue.whenDurable());
     }
 
     /** Runs an operation on the client's current record. After a failure, a review completes what it may have left. */
-    private CompletionStage<Boolean> submit(
-            String clientId,
-            Object id,
-            long bytes,
-            Function<@Nullable SessionRecord, CompletionStage<Boolean>> operation) {
+    private <T> CompletionStage<T> submit(
+            String clientId, Object id, long bytes, Function<@Nullable SessionRecord, CompletionStage<T>> operation) {
         LiveMessage stored = queue.find(clientId);
         return operations
-                .submit(clientId, id, bytes + (stored == null ? 0 : stored.bytes()), () -> {
-                    queue.requireServing();
-                    LiveMessage entry = queue.find(clientId);
-                    return queue.read(entry == null ? List.of() : List.of(entry))
-                            .thenCompose(copies -> operation.apply(
-                                    copies.isEmpty()
-                                            ? null
-                                            : SessionRecord.decode(
-                                                    copies.get(0).message().body())));
-                })
+                .submit(
+                        clientId,
+                        id,
+                        bytes + (stored == null ? 0 : stored.bytes()),
+                        () -> table.readRecord(clientId).thenCompose(operation))
                 .whenComplete((result, failure) -> {
                     if (failure != null) {
                         onFailure(clientId, Causes.unwrap(failure));
@@ -281,17 +354,12 @@ final class SessionCoordinator {
         if (!(cause instanceof QueueUnavailableException)) {
             LOG.error("failed to update an MQTT session", cause);
         }
-        if (queue.find(clientId) != null) {
-            scheduleReview(clientId, RETRY_MILLIS);
+        if (queue.find(clientId) != null || wills.isPublishing(clientId) || table.hasEntries(clientId)) {
+            reviews.add(clientId, now() + RETRY_MILLIS);
         }
     }
 
     private long now() {
         return context.clock().currentTimeMillis();
-    }
-
-    void shutdown() {
-        timers.values().forEach(Cancellable::cancel);
-        timers.clear();
     }
 }

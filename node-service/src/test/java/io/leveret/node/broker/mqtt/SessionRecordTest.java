@@ -25,6 +25,6 @@ class SessionRecordTest {
 
     @Test
     void refusesALaterVersion() {
-        assertThatThrownBy(() -> SessionRecord.decode(new byte[] {2})).isInstanceOf(CodecException.class);
+        assertThatThrownBy(() -> SessionRecord.decode(new byte[] {3})).isInstanceOf(CodecException.class);
     }
 }

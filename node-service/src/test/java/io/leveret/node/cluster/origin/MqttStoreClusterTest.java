@@ -393,17 +393,18 @@ class MqttStoreClusterTest {
                     .join();
             eviction.thenAcceptAsync(
                     cause -> session.close(
-                            cause == Eviction.FENCED ? CloseReason.NODE_UNAVAILABLE : CloseReason.ABNORMAL, 0),
+                            cause == Eviction.FENCED ? CloseReason.NODE_UNAVAILABLE : CloseReason.ABNORMAL, 0, 0),
                     executor);
         }
 
         Client opened() {
             call(session::opened).join();
+            call(() -> session.lifetime().accept()).join();
             return this;
         }
 
         void close(CloseReason reason, Duration willDelay) {
-            CompletableFuture.runAsync(() -> session.close(reason, willDelay.toMillis()), executor)
+            CompletableFuture.runAsync(() -> session.close(reason, willDelay.toMillis(), 0), executor)
                     .join();
         }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class IndexMemory {
     /** A tree node, a string, a message id, and the message's slot in the queue. */
     private static final int TOPIC_OVERHEAD_BYTES = 144;
-    /** Also covers the timer of a pending will. */
+    /** Also covers the review time of a disconnected client, or the counters of a connected one. */
     private static final int CLIENT_OVERHEAD_BYTES = 352;
 
     private static final int TYPICAL_KEY_BYTES = 48;
@@ -77,6 +77,11 @@ public final class IndexMemory {
 
         public void estimate(long keyCount) {
             update(keyCount, keyCount * TYPICAL_KEY_BYTES);
+        }
+
+        /** Whether existing sessions may still add keys. Those are smaller than estimated, so they get half as many again. */
+        public boolean hasReserve() {
+            return usedBytes.get() < maxBytes + maxBytes / 2;
         }
 
         public boolean isFull() {

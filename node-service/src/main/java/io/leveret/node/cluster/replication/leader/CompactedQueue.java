@@ -280,6 +280,15 @@ public final class CompactedQueue extends QueueStore {
         LiveMessage previous = id == null ? null : live.get(id);
         long growth = bodyBytes - (previous == null ? 0L : previous.bodyBytes());
         boolean lacksMemory = id == null && memory.isFull() && (bodyBytes > 0 || !mayDropTombstones());
+        return checkLimits(lacksMemory, growth);
+    }
+
+    /** Checks a change of several keys against the limits, and logs a refusal. The reserve lies beyond the limits. */
+    public boolean checkGrowth(boolean addsKeys, long bytes, boolean mayUseReserve) {
+        return (mayUseReserve && memory.hasReserve()) || checkLimits(addsKeys && memory.isFull(), bytes);
+    }
+
+    private boolean checkLimits(boolean lacksMemory, long growth) {
         long usedBytes = live.bytes() - pinnedBytes - snapshots.bodyBytes();
         if (!lacksMemory && (growth <= 0 || usedBytes + growth <= MAX_BODY_BYTES)) {
             return true;
