@@ -137,6 +137,16 @@ class RemoteFrameTest {
     }
 
     @Test
+    void presenceQueryIsDecodedAsItWasEncoded() {
+        IdRangeSet ids = IdRangeSet.of(new MessageId(1, 1), new MessageId(2, 7));
+        LeaderQuery.Presence query = new LeaderQuery.Presence(ids);
+        ByteBuffer in = query.encodeRequest(3, 4);
+        assertThat(new long[] {in.get(), in.getLong(), in.getLong()}).containsExactly(9, 3, 4);
+        assertThat(LeaderQuery.of(query.typeCode(), in)).isEqualTo(query);
+        assertThat(query.decodeResponse(query.encodeResponse(ids))).isEqualTo(ids);
+    }
+
+    @Test
     void aClientNamePrecedesTheClaim() {
         SubscriptionOptions options =
                 new SubscriptionOptions("id", "tag", false, false, 1, false, Map.of()).withClientName("mailer-é");
