@@ -29,8 +29,10 @@ sealed interface LinkRequest {
      * active cluster's metadata log. Only for peers whose {@link VhostSiteInfo} has a history.
      *
      * @param acceptsBinaryKeys whether the requester can store routing keys that are not UTF-8; only if the peer offers them
+     * @param acceptsSessions whether the requester can also read stored MQTT sessions; only if the peer offers them
      */
-    record PollChanges(Poll poll, long sinceIndex, boolean acceptsBinaryKeys) implements LinkRequest {}
+    record PollChanges(Poll poll, long sinceIndex, boolean acceptsBinaryKeys, boolean acceptsSessions)
+            implements LinkRequest {}
 
     /**
      * Stores a marker in the active cluster's metadata, and bumps the vhost's revision. If the marker is later missing,
@@ -54,7 +56,7 @@ sealed interface LinkRequest {
             out.putByte(3);
             writePoll(out, poll);
         } else if (this instanceof PollChanges changes) {
-            out.putByte(changes.acceptsBinaryKeys() ? 18 : 16);
+            out.putByte(changes.acceptsSessions() ? 19 : changes.acceptsBinaryKeys() ? 18 : 16);
             writePoll(out, changes.poll());
             out.putVarint(changes.sinceIndex());
         } else if (this instanceof Mark mark) {
@@ -88,7 +90,7 @@ sealed interface LinkRequest {
             case 4 -> new Yield(in.getList(RecordReader::getText));
             case 5 -> new HandOver(in.getVarint(), in.getVarint());
             case 6 -> new Resume(in.getVarint());
-            case 16, 18 -> new PollChanges(readPoll(in), in.getVarint(), type == 18);
+            case 16, 18, 19 -> new PollChanges(readPoll(in), in.getVarint(), type >= 18, type == 19);
             case 17 -> new Mark(in.getShortText());
             default -> throw CodecException.unknown("a replication request of type", type);
         };

@@ -1,14 +1,18 @@
 package io.leveret.node.crosscluster;
 
 import io.leveret.model.LosslessUtf8;
+import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.ReplicationLineage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.CodecException;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
+import io.leveret.node.broker.mqtt.SessionRecord;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyCodec;
+import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,13 +34,15 @@ record LinkResponse(
      *
      * @param offersRequeues whether a pull may ask for delivery counts and due times
      * @param offersBinaryKeys whether a poll may ask for messages whose routing key is not UTF-8
+     * @param offersSessions whether a poll may ask for stored MQTT sessions
      */
     record Changes(
             @Nullable SnapshotPatch patch,
             @Nullable List<QueueTombstones.Tombstone> tombstones,
             boolean offersRequeues,
-            boolean offersBinaryKeys) {
-        static final Changes UNKNOWN = new Changes(null, null, false, false);
+            boolean offersBinaryKeys,
+            boolean offersSessions) {
+        static final Changes UNKNOWN = new Changes(null, null, false, false, false);
 
         private void write(RecordWriter out) {
             out.putFlag(patch != null);
@@ -55,6 +61,7 @@ record LinkResponse(
             }
             if (offersBinaryKeys) {
                 out.putFlag(true); // release 1.2.0 ignores it
+                out.putFlag(offersSessions); // release 1.3.0 ignores it
             }
         }
 
@@ -65,6 +72,7 @@ record LinkResponse(
                             ? in.getList(
                                     reader -> new QueueTombstones.Tombstone(reader.getShortText(), reader.getVarint()))
                             : null,
+                    in.remaining() > 0 && in.getFlag(),
                     in.remaining() > 0 && in.getFlag(),
                     in.remaining() > 0 && in.getFlag());
         }
@@ -81,6 +89,28 @@ record LinkResponse(
                         .map(response -> hasBinaryKey(response) ? refusal : response)
                         .toList(),
                 changes);
+    }
+
+    /** Refuses each batch with stored MQTT sessions, which a cluster of release 1.3.0 could not read when promoted. */
+    LinkResponse withoutSessions(List<QueueCopyRequest.Addressed> requests) {
+        List<QueueCopyResponse> readable = new ArrayList<>(responses);
+        for (int i = 0; i < readable.size(); i++) {
+            if (requests.get(i).queue().equals(QueueKind.MQTT_SESSIONS_NAME) && hasSession(readable.get(i))) {
+                readable.set(
+                        i,
+                        new QueueCopyResponse.Refused("it has stored MQTT sessions, for which the passive cluster needs"
+                                + " the feature flag " + Feature.MQTT_SESSIONS.flag()));
+            }
+        }
+        return new LinkResponse(site, definitions, readable, changes);
+    }
+
+    private static boolean hasSession(QueueCopyResponse response) {
+        return response instanceof QueueCopyResponse.Batch batch
+                && batch.fragments().stream()
+                        .filter(fragment -> fragment.offset() == 0)
+                        .map(fragment -> fragment.copy().message())
+                        .anyMatch(message -> SessionRecord.needsFeatureFlag(message.routingKey(), message.body()));
     }
 
     private static boolean hasBinaryKey(QueueCopyResponse response) {

@@ -72,10 +72,14 @@ public final class LinkServer implements AutoCloseable {
             return CompletableFuture.failedFuture(new LinkException(
                     "its feature flag " + Feature.PASSIVE_CLUSTERS.flag() + " is disabled. Upgrade all its nodes"));
         } else if (request instanceof LinkRequest.Poll poll) {
-            return handlePoll(image, vhost, poll, null).thenApply(LinkResponse::withoutBinaryKeys);
+            return handlePoll(image, vhost, poll, null)
+                    .thenApply(response -> response.withoutBinaryKeys().withoutSessions(poll.requests()));
         } else if (request instanceof LinkRequest.PollChanges changes) {
             return handlePoll(image, vhost, changes.poll(), changes.sinceIndex())
-                    .thenApply(response -> changes.acceptsBinaryKeys() ? response : response.withoutBinaryKeys());
+                    .thenApply(response -> changes.acceptsBinaryKeys() ? response : response.withoutBinaryKeys())
+                    .thenApply(response -> changes.acceptsSessions()
+                            ? response
+                            : response.withoutSessions(changes.poll().requests()));
         } else if (request instanceof LinkRequest.Hello) {
             return CompletableFuture.completedFuture(new LinkResponse(localSite(image, vhost), null, List.of()));
         }
@@ -105,7 +109,8 @@ public final class LinkServer implements AutoCloseable {
                 isUnchanged || previous == null ? null : SnapshotPatch.between(previous, current),
                 sinceIndex == null ? null : tombstones.between(vhost, sinceIndex, image.index()),
                 image.isEnabled(Feature.DELAYED_RETRY),
-                image.isEnabled(Feature.BINARY_ROUTING_KEYS));
+                image.isEnabled(Feature.BINARY_ROUTING_KEYS),
+                image.isEnabled(Feature.MQTT_SESSIONS));
         return services.leaders()
                 .dispatch(image, vhost, poll.requests(), poll.acceptsMessages())
                 .thenApply(responses -> new LinkResponse(localSite(image, vhost), fullSnapshot, responses, changes));

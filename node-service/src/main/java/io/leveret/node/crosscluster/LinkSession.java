@@ -44,6 +44,9 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     /** Whether all nodes of both clusters can store routing keys that are not UTF-8. */
     private boolean copiesBinaryKeys;
 
+    /** Whether all nodes of both clusters can read stored MQTT sessions. */
+    private boolean copiesSessions;
+
     /** The active cluster's metadata index when a rollback marker was last stored, and when ids were last compared. */
     private long markedIndex;
 
@@ -232,12 +235,13 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         LinkResponse response = active.send(
                 remoteSite.history() == null
                         ? poll
-                        : new LinkRequest.PollChanges(poll, deletions.receivedIndex(), copiesBinaryKeys));
+                        : new LinkRequest.PollChanges(poll, deletions.receivedIndex(), copiesBinaryKeys, copiesSessions));
         remoteSite = response.site();
         ClusterImage image = local.services().store().cluster();
         requireAligned(image.definitions().replication(local.name()), image);
         copiesRequeues = response.changes().offersRequeues() && image.isEnabled(Feature.DELAYED_RETRY);
         copiesBinaryKeys = response.changes().offersBinaryKeys() && image.isEnabled(Feature.BINARY_ROUTING_KEYS);
+        copiesSessions = response.changes().offersSessions() && image.isEnabled(Feature.MQTT_SESSIONS);
         if (response.responses().size() != requests.size()) {
             throw new LinkException("malformed response from the other cluster: some calls have no result");
         }

@@ -274,7 +274,7 @@ class CopiedDefinitionsTest extends TwoClusters {
     }
 
     private static LinkRequest poll(long digest) {
-        return new LinkRequest.PollChanges(new LinkRequest.Poll(digest, false, List.of()), 0, false);
+        return new LinkRequest.PollChanges(new LinkRequest.Poll(digest, false, List.of()), 0, false, false);
     }
 
     @Test

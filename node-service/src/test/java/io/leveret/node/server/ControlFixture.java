@@ -14,6 +14,7 @@ import io.leveret.node.LoggedErrors;
 import io.leveret.node.amqp.server.ListenerSettings;
 import io.leveret.node.broker.definitions.DefinitionChange;
 import io.leveret.node.broker.definitions.DefinitionsListener;
+import io.leveret.node.broker.mqtt.SessionStore;
 import io.leveret.node.clients.ClientServer;
 import io.leveret.node.clients.ConnectionRegistry;
 import io.leveret.node.cluster.metadata.BootstrapDefinitions;
@@ -40,6 +41,7 @@ import io.leveret.node.runtime.DiskStallDetector;
 import io.leveret.node.runtime.EventLoops;
 import io.leveret.node.runtime.RecordedFaults;
 import io.leveret.node.runtime.SecureRandomness;
+import io.leveret.node.runtime.SerialExecutor;
 import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.setaside.SetAsideStore;
 import io.leveret.testing.FreePorts;
@@ -271,6 +273,14 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
         } catch (java.io.IOException | InterruptedException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    public SessionStore mqttSessions() {
+        return parts.mqtt;
+    }
+
+    public SerialExecutor loop() {
+        return parts.deps.loops().next();
     }
 
     public BrokerProbe broker() {
