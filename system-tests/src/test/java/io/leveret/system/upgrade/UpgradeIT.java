@@ -131,6 +131,8 @@ class UpgradeIT {
         StoredState state = StoredState.in(cluster);
         Answers answers = new Answers(cluster);
         BrokersOwnState own = new BrokersOwnState(cluster, newFlags.contains("internal_queues"));
+        boolean hadMqtt = !newFlags.contains("mqtt");
+        MqttSessions sessions = hadMqtt ? new MqttSessions(cluster) : null;
         List<String> formerFlags = flags(former, 1, "enabled");
         assertThat(formerFlags).contains("queue_backup");
         long start = System.nanoTime();
@@ -144,6 +146,9 @@ class UpgradeIT {
             // The load would make each start of the admin several times as long.
             load.stopPublishing();
             expectMixed(formerFlags, newFlags);
+            if (hadMqtt) {
+                sessions.expectMixed();
+            }
             load.resumePublishing();
             awaitLoad();
             // The way back is open while an old node keeps the new flags off.
@@ -171,6 +176,9 @@ class UpgradeIT {
         state.expectWhole();
         own.expectConverted();
         expectMqtt();
+        if (hadMqtt) {
+            sessions.expectUpgraded();
+        }
         expectImportedTogether("upgraded");
         expectTextValuesAndReasons();
         System.out.printf(

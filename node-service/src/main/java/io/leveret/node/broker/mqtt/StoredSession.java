@@ -12,9 +12,6 @@ import io.leveret.node.broker.message.RecordWriter;
  * @param queues has bit n set if the session has used its queue for QoS n
  */
 public record StoredSession(String user, long expiryMillis, long expiresAtMillis, int queues) {
-    /** An expiry time that has passed by every node's clock. */
-    private static final long EXPIRED = 1;
-
     public static StoredSession create(String user, long expiryMillis) {
         return new StoredSession(user, expiryMillis, 0, 0);
     }
@@ -33,7 +30,7 @@ public record StoredSession(String user, long expiryMillis, long expiresAtMillis
 
     /** Returns the session after the end of an accepted connection. */
     public StoredSession disconnectedAt(long nowMillis) {
-        return new StoredSession(user, expiryMillis, expiryMillis == 0 ? EXPIRED : nowMillis + expiryMillis, queues);
+        return new StoredSession(user, expiryMillis, nowMillis + expiryMillis, queues);
     }
 
     public void write(RecordWriter out) {
