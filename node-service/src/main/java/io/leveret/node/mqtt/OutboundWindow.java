@@ -63,7 +63,7 @@ final class OutboundWindow {
     /**
      * @param isClean whether the session has neither earlier nor later connections
      * @param seed 0 for a new session, and otherwise a number that identifies the connection
-     * @param history changes when the vhost may have lost its latest writes, as in a passive cluster's promotion
+     * @param history changes when the session's latest records may have been lost
      */
     record Settings(int receiveMaximum, boolean isClean, boolean isDurable, long seed, long history) {}
 

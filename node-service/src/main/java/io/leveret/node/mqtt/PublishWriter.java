@@ -72,7 +72,7 @@ final class PublishWriter implements OutboundWindow.Host {
         isResumed = hasQueues || !records.isEmpty();
         if (!records.isEmpty()) {
             // In a replicated vhost ids never repeat, and each cluster has its own incarnation of the queue.
-            boolean isReplicated = session.connection().vhost().epochBase() != 0;
+            boolean isReplicated = session.connection().vhost().hasOwnEpochRange();
             OutboundWindow restored = window();
             restored.restore(records, stored -> queue() != null && (isReplicated || stored == incarnation()));
             if (queue() != null) {
@@ -88,7 +88,7 @@ final class PublishWriter implements OutboundWindow.Host {
                     !isResumed && !session.options().isPersistent(),
                     session.ownership().state().isDurable(),
                     isResumed ? session.connection().owner().hashCode() | 1 : 0,
-                    session.connection().vhost().epochBase());
+                    session.ownership().history());
             window = new OutboundWindow(this, settings, sessionQueue);
         }
         return window;

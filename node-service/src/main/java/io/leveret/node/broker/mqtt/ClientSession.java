@@ -21,6 +21,14 @@ public interface ClientSession {
     SessionLifetime lifetime();
 
     /**
+     * Returns a number that changes when {@link #state} may have lost durable updates, through {@code force_boot} or a
+     * passive cluster's promotion. It is 0 at first.
+     */
+    default long history() {
+        return 0;
+    }
+
+    /**
      * Stores the retained message for a routing key, or deletes it if the body is empty. Must be called in the task that routes the message, and the caller must account for its memory until the result. The result is false if the store is full or unavailable; the stage never fails.
      */
     CompletionStage<Boolean> retain(Message message);

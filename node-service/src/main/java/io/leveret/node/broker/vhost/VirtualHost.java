@@ -110,9 +110,9 @@ public final class VirtualHost {
         return name;
     }
 
-    /** Returns 0, or a number that differs between the clusters that have replicated this vhost. */
-    public long epochBase() {
-        return services.definitions().image().replication(name()).epochBase();
+    /** Whether cross-cluster replication has made the message ids unique among the queues of one name. */
+    public boolean hasOwnEpochRange() {
+        return services.definitions().image().replication(name()).epochBase() != 0;
     }
 
     public Firehose firehose() {

@@ -20,6 +20,7 @@ import io.leveret.node.broker.mqtt.StoredSession;
 import io.leveret.node.broker.queue.QueueUnavailableException;
 import io.leveret.node.broker.vhost.BrokerException;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.EpochRanges;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.runtime.SerialExecutor;
@@ -229,6 +230,11 @@ final class LocalSessions {
         @Override
         public SessionState state() {
             return stored == null ? SessionState.NONE : stored;
+        }
+
+        @Override
+        public long history() {
+            return EpochRanges.base(context.store().cluster(), vhost);
         }
 
         @Override
