@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,15 @@ final class RetainedSender {
          */
         void add(TopicSubscription subscription, @Nullable TopicSubscription previous) {
             added.add(new RetainedCursor(subscription, Range.START, previous == null));
+        }
+
+        /**
+         * Called if the batch removes a subscription from a queue. A message that now matches only new subscriptions
+         * may have been routed for that one, so none may be {@linkplain #absorb absorbed}.
+         */
+        void onSubscriptionWithdrawn() {
+            added.forEach(RetainedCursor::markExisting);
+            transfers.forEach(pending -> pending.cursors().forEach(RetainedCursor::markExisting));
         }
 
         /** The step before the bindings. May suspend the channel. */
@@ -257,8 +267,9 @@ final class RetainedSender {
 
     private boolean isOnlyForNewCursors(int qos, String routingKey) {
         List<TopicSubscription> matches = subscriptions.matchAll(routingKey, qos);
+        // The message may have been routed for a subscription that has since moved to the other queue.
         return !matches.isEmpty()
-                && matches.stream()
+                && Stream.concat(matches.stream(), subscriptions.matchAll(routingKey, 1 - qos).stream())
                         .filter(match -> !match.hides(routingKey))
                         .allMatch(match -> cursors().of(match.key()).stream().anyMatch(RetainedCursor::isNew));
     }

@@ -153,31 +153,4 @@ record TopicSubscription(
     boolean hides(String routingKey) {
         return TopicMapping.isHidden(routingKey, filterKey);
     }
-
-    /** Whether a topic exchange routes the key to this filter. */
-    boolean matches(String routingKey) {
-        int position = 0;
-        int start = 0;
-        while (start <= filterKey.length()) {
-            int length = levelLength(filterKey, start);
-            if (length == 1 && filterKey.charAt(start) == '#') {
-                return true;
-            } else if (position > routingKey.length()) {
-                return false;
-            }
-            int keyLength = levelLength(routingKey, position);
-            boolean isWildcard = length == 1 && filterKey.charAt(start) == '*';
-            if (!isWildcard && !(length == keyLength && filterKey.regionMatches(start, routingKey, position, length))) {
-                return false;
-            }
-            start += length + 1;
-            position += keyLength + 1;
-        }
-        return position > routingKey.length();
-    }
-
-    private static int levelLength(String key, int start) {
-        int dot = key.indexOf('.', start);
-        return (dot < 0 ? key.length() : dot) - start;
-    }
 }
