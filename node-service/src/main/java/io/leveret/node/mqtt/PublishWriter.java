@@ -144,7 +144,8 @@ final class PublishWriter implements OutboundWindow.Host {
         } else {
             delivery.tag = tag;
             delivery.messageId = id;
-            delivery.isDup = isRedelivered && qos > 0;
+            // In a new session, a shared queue's redelivery was sent only to other members.
+            delivery.isDup = isRedelivered && qos > 0 && (isResumed || !delivery.isShared());
             delivery.message = message;
             window().offer(delivery);
         }
