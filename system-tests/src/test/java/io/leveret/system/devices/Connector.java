@@ -37,6 +37,9 @@ final class Connector {
         this.isPersistent = isPersistent;
         level = index % 2 == 0 ? V3_1_1 : V5;
         node = index;
+        if (isPersistent) {
+            context.persistentIds.add(clientId);
+        }
     }
 
     void setReadTimeout(int millis) {
@@ -46,6 +49,11 @@ final class Connector {
     /** Returns the number of the latest connection. */
     int connection() {
         return attempts;
+    }
+
+    /** Returns the node of the latest connection. */
+    int node() {
+        return node;
     }
 
     Report will() {

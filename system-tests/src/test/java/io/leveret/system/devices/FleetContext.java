@@ -20,6 +20,8 @@ final class FleetContext implements AutoCloseable {
     final int nodes;
     /** Starts each topic, and separates it from the retained messages of earlier fleets. */
     final String prefix = UUID.randomUUID() + "/";
+    /** The client ids of all {@link Connector}s with persistent sessions. */
+    final Queue<String> persistentIds = new ConcurrentLinkedQueue<>();
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Queue<Socket> sockets = new ConcurrentLinkedQueue<>();

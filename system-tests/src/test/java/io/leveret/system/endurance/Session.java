@@ -24,10 +24,11 @@ interface Session extends AutoCloseable {
         Verdict onDelivery(Message message, String deathReason);
     }
 
-    static Session open(Flow.Protocol protocol, Cluster cluster, int node, String name) throws Exception {
+    static Session open(Flow.Protocol protocol, Cluster cluster, int node, String name, MqttSession.State mqttState)
+            throws Exception {
         return switch (protocol) {
             case AMQP -> new AmqpSession(cluster, node, name);
-            case MQTT -> new MqttSession(new Socket(cluster.host(node), cluster.mqttPort(node)), name);
+            case MQTT -> new MqttSession(new Socket(cluster.host(node), cluster.mqttPort(node)), name, mqttState);
             case STOMP -> new StompSession(new Socket(cluster.host(node), cluster.stompPort(node)), name);
         };
     }

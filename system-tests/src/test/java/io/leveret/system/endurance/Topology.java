@@ -12,7 +12,7 @@ import tools.jackson.databind.JsonNode;
 /** Declares the queues and policies of all {@link Flow}s, and checks them through the HTTP API. Not thread-safe. */
 public final class Topology {
     /** The policy that the production checklist recommends. */
-    public static final String MIRRORING = """
+    private static final String MIRRORING = """
             {"ha-mode":"all","ha-sync-mode":"automatic","ha-promote-on-failure":"when-synced","ha-min-in-sync":2}""";
 
     private static final List<String> POLICY_EDITS = List.of(
@@ -33,7 +33,7 @@ public final class Topology {
     public void declare() throws Exception {
         send("PUT", "vhosts/%s", "{}");
         send("PUT", "permissions/%s/guest", "{'configure':'.*','write':'.*','read':'.*'}");
-        putPolicy("ha", "", 0, MIRRORING);
+        putPolicy("ha", "^(?!mqtt-)", 0, MIRRORING); // sessions are mirrored by default
         send("PUT", "exchanges/%s/" + Flow.DEAD_LETTERS, "{'type':'fanout','durable':true}");
         declareQueue(Flow.DEAD_LETTERS, "classic", Flow.DEAD_LETTERS);
         for (Flow flow : Flow.values()) {
@@ -41,7 +41,7 @@ public final class Topology {
                 putPolicy(flow.topic(), "^" + flow.queue() + "$", 0, "{'inherit':true," + flow.policyKeys() + "}");
             }
             if (flow.consumer == Flow.Protocol.MQTT) {
-                try (Session session = Session.open(flow.consumer, cluster, 1, "setup")) {
+                try (Session session = Session.open(flow.consumer, cluster, 1, "setup", new MqttSession.State())) {
                     session.startConsuming(flow.topic());
                 }
             } else {
@@ -55,11 +55,11 @@ public final class Topology {
         send("POST", "bindings/%s/e/" + exchange + "/q/" + name, "{'routing_key':'" + name + "'}");
     }
 
-    /** Replaces the top policy, and returns its keys. It omits the backlog, whose replicas must stay for samples to be comparable. */
+    /** Replaces the top policy, and returns its keys. It omits MQTT sessions, and the backlog, whose replicas must stay for samples to be comparable. */
     public String editPolicy(Random random) throws Exception {
         editIndex = (editIndex + random.nextInt(1, POLICY_EDITS.size())) % POLICY_EDITS.size();
         String keys = POLICY_EDITS.get(editIndex);
-        putPolicy("edited", "^(?!" + Flow.ARCHIVE.queue() + ")", 1, "{'inherit':true," + keys + "}");
+        putPolicy("edited", "^(?!mqtt-|" + Flow.ARCHIVE.queue() + ")", 1, "{'inherit':true," + keys + "}");
         return keys;
     }
 

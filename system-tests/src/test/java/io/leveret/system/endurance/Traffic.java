@@ -118,6 +118,7 @@ public final class Traffic implements AutoCloseable {
         volatile long progressAt;
         private final Flow.Protocol protocol;
         private final Habit habit;
+        private final MqttSession.State mqttState = new MqttSession.State();
 
         Client(String role, Flow.Protocol protocol, Habit habit) {
             this.protocol = protocol;
@@ -142,7 +143,7 @@ public final class Traffic implements AutoCloseable {
 
         private void runSession() throws Exception {
             node = 1 + random.nextInt(NODES);
-            try (Session session = Session.open(protocol, cluster, node, name)) {
+            try (Session session = Session.open(protocol, cluster, node, name, mqttState)) {
                 begin(session);
                 log("connected");
                 long end = System.currentTimeMillis() + random.nextInt(5_000, 40_000);

@@ -178,7 +178,6 @@ class EnduranceIT {
 
     /** Each round has a new fleet, because a fleet keeps its whole history. */
     private void strikeWithFleet(MqttRound.Strike fault) throws Exception {
-        cluster.policy("ha", "", Topology.MIRRORING);
         try (Fleet fleet = new Fleet(cluster, Scene.NODES, random.nextLong())) {
             MqttRound round = new MqttRound(cluster, lab, fleet, random.nextLong());
             LocalTime start = LocalTime.now();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
-/** Black-box test of MQTT sessions, retained messages and wills during an {@link MqttFault}, with default timers and {@code ha-mode: all}. {@code docs/internals/testing.md} describes the rules and properties. */
+/** Black-box test of MQTT sessions, retained messages and wills during an {@link MqttFault}, with default timers and without a policy. {@code docs/internals/testing.md} describes the rules and properties. */
 @Tag("faults")
 @Order(Schedule.EARLY)
 @ResourceLock(Schedule.LAB)

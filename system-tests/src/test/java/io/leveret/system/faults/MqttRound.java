@@ -35,11 +35,10 @@ final class MqttRound {
 
     /** Returns the violations and timeouts. */
     List<String> run(MqttFault fault) throws Exception {
-        cluster.policy("all", ".*", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
         return run(unused -> strike(fault, cluster.leader(SESSIONS), cluster.leader(RETAINED)));
     }
 
-    /** Runs any fault, and returns the violations and timeouts. A policy must mirror the vhost's queues to all nodes. */
+    /** Runs any fault, and returns the violations and timeouts. */
     List<String> run(Strike strike) throws Exception {
         fleet.start();
         awaitPublishing();
@@ -57,16 +56,20 @@ final class MqttRound {
         waiter.await(
                 "the subscribers have everything",
                 () -> assertThat(fleet.laggingSubscribers()).isEmpty());
-        waiter.await("no client id or will remains", () -> {
+        waiter.await("only the offline sessions remain, and no will", () -> {
             assertThat(fleet.stopSubscribers()).isTrue();
-            assertThat(cluster.get(RoundWaiter.QUEUES + "/" + SESSIONS)
-                            .path("messages")
-                            .asInt(-1))
-                    .isZero();
+            fleet.endSessions();
+            assertThat(sessionRecords()).isEqualTo(Fleet.OFFLINE_SESSIONS);
         });
-        problems.addAll(fleet.verify());
+        problems.addAll(fleet.verify(scene.outages()));
+        waiter.await("no session remains", () -> assertThat(sessionRecords()).isZero());
         scene.says(fleet.summary(struck));
+        scene.says(fleet.exactlyOnceSummary(scene.outages()));
         return problems;
+    }
+
+    private int sessionRecords() throws Exception {
+        return cluster.get(RoundWaiter.QUEUES + "/" + SESSIONS).path("messages").asInt(-1);
     }
 
     private void strike(MqttFault fault, int sessionsLeader, int retainedLeader) throws Exception {

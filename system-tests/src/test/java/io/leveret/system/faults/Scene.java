@@ -1,5 +1,6 @@
 package io.leveret.system.faults;
 
+import io.leveret.system.devices.Outage;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Lab;
 import io.leveret.system.harness.Pause;
@@ -9,7 +10,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +34,9 @@ final class Scene {
     private final List<Event> events = new ArrayList<>();
     private final List<Integer> killed = new ArrayList<>();
     private final List<Isolation> isolations = new ArrayList<>();
+    private final List<Outage> outages = new ArrayList<>();
+    private final Map<Integer, Long> frozenSince = new HashMap<>();
+    private final Map<Integer, Long> cutOffSince = new HashMap<>();
     private final long begin = System.nanoTime();
     private int isolated;
     private long isolatedSince;
@@ -52,6 +58,18 @@ final class Scene {
 
     List<Isolation> isolations() {
         return isolations;
+    }
+
+    /** Returns the kills, freezes and partitions that have ended. */
+    List<Outage> outages() {
+        return outages;
+    }
+
+    private void endOutage(Map<Integer, Long> starts, int node) {
+        Long from = starts.remove(node);
+        if (from != null) {
+            outages.add(new Outage(node, from, System.nanoTime()));
+        }
     }
 
     String story() {
@@ -100,7 +118,9 @@ final class Scene {
         if (cluster.isRunning(node)) {
             says("kill -9 rabbit" + node);
             killed.add(node);
+            long from = System.nanoTime();
             cluster.kill(node);
+            outages.add(new Outage(node, from, System.nanoTime()));
         }
     }
 
@@ -118,16 +138,19 @@ final class Scene {
 
     void freeze(int node) throws Exception {
         says("freeze rabbit" + node);
+        frozenSince.putIfAbsent(node, System.nanoTime());
         cluster.signal(node, "STOP");
     }
 
     void thaw(int node) throws Exception {
         says("thaw rabbit" + node);
         cluster.signal(node, "CONT");
+        endOutage(frozenSince, node);
     }
 
     void isolate(int node) throws Exception {
         says("isolate rabbit" + node);
+        cutOffSince.putIfAbsent(node, System.nanoTime());
         lab.isolate(node);
         isolated = node;
         isolatedSince = System.nanoTime();
@@ -136,6 +159,7 @@ final class Scene {
     /** The node receives nothing from the others, which still receive from it. */
     void deafen(int node) throws Exception {
         says("rabbit" + node + " is deaf");
+        cutOffSince.putIfAbsent(node, System.nanoTime());
         for (int other : lab.others(node)) {
             lab.cut(node, other);
         }
@@ -145,6 +169,7 @@ final class Scene {
     void cutLinkOpposite(int node) throws Exception {
         int[] pair = lab.others(node);
         says("rabbit" + pair[0] + " and rabbit" + pair[1] + " do not reach each other");
+        IntStream.of(pair).forEach(each -> cutOffSince.putIfAbsent(each, System.nanoTime()));
         lab.cut(pair[0], pair[1]);
         lab.cut(pair[1], pair[0]);
     }
@@ -156,6 +181,7 @@ final class Scene {
         }
         says("all nodes reach each other");
         lab.join();
+        IntStream.rangeClosed(1, NODES).forEach(node -> endOutage(cutOffSince, node));
     }
 
     void changePolicy() throws Exception {
@@ -234,6 +260,7 @@ final class Scene {
             } else {
                 cluster.launch(node);
             }
+            endOutage(frozenSince, node);
         }
         says("healed");
     }
