@@ -9,8 +9,9 @@ import java.util.concurrent.TimeUnit;
  *
  * @param mirrorLag how far an unresponsive mirror may fall behind the other replicas
  * @param leaderSilence how long a node may be unresponsive before synchronised mirrors take over its queues
+ * @param electsOnEviction whether a Raft leader may be replaced after {@code mirrorLag}, before the election timeout
  */
-public record EarlyFailover(Duration mirrorLag, Duration leaderSilence) {
+public record EarlyFailover(Duration mirrorLag, Duration leaderSilence, boolean electsOnEviction) {
 
     private static final int MIN_LAG_MILLIS = 60;
     /** Minimum for {@code leaderSilence}: twice the Raft heartbeat interval of half a second. */
@@ -18,7 +19,7 @@ public record EarlyFailover(Duration mirrorLag, Duration leaderSilence) {
 
     /**
      * Reads the timeouts. Each defaults to disabled if the operator has explicitly set the longer timeout that it would
-     * pre-empt (the mirror deadline or the net tick time).
+     * pre-empt (the mirror deadline, the net tick time or the election timeout).
      */
     static EarlyFailover read(EnvironmentSettings env, Duration electionTimeout) {
         long defaultLagMillis =
@@ -31,6 +32,8 @@ public record EarlyFailover(Duration mirrorLag, Duration leaderSilence) {
                 env.millis(
                         "LEVERET_LEADER_SILENCE_MILLIS",
                         env.optional("LEVERET_NET_TICKTIME") == null ? 2 * electionTimeout.toMillis() : 0,
-                        MIN_SILENCE_MILLIS));
+                        MIN_SILENCE_MILLIS),
+                env.optional("LEVERET_ELECTION_TIMEOUT_SECONDS") == null
+                        || env.optional("LEVERET_MIRROR_LAG_MILLIS") != null);
     }
 }

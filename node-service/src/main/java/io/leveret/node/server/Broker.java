@@ -41,6 +41,7 @@ import io.leveret.node.runtime.SystemClock;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.server.cleanup.NodeCleanup;
 import io.leveret.node.server.coordination.EarlyFailoverMonitor;
+import io.leveret.node.server.coordination.ElectionLinks;
 import io.leveret.node.server.coordination.FailureDetector;
 import io.leveret.node.server.coordination.PartitionHealer;
 import io.leveret.node.server.coordination.PauseExpiryMonitor;
@@ -133,6 +134,7 @@ final class Broker implements MemberCommands.OpenBroker {
     private final DiskStallHandler stallHandler;
     private final BrokerComponents components;
     private final PartitionHealer healer;
+    private final ElectionLinks electionLinks;
     private final NodeIdentity identity;
     private final EventLoops loops;
     private final MajorityFinder majorityFinder;
@@ -206,6 +208,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     faultHandler);
             ProblemSources.register(components);
             healer = new PartitionHealer(store, transport, components.peerLinks, components.timeline, loops.next());
+            electionLinks = new ElectionLinks(store, transport, loops.next(), config.failover().electsOnEviction());
             addOptionalProtocols(handshakePool, tls);
             stallHandler = new DiskStallHandler(store, components.alarms);
             publishDefinitionEvents(eventPool);
@@ -441,7 +444,7 @@ final class Broker implements MemberCommands.OpenBroker {
         placement.start();
         healer.start(placement);
         EarlyFailoverMonitor.start(
-                store, transport, loops.next(), config.failover().leaderSilence());
+                store, transport, electionLinks, loops.next(), config.failover().leaderSilence());
         PlacementSyncTrigger.start(
                 store,
                 loops.next(),

@@ -22,15 +22,16 @@ class EarlyFailoverTest {
 
     @ParameterizedTest
     @CsvSource({
-        "ROLE=broker, 150, 2000",
-        "MIRROR_DEADLINE_SECONDS=5, 0, 2000",
-        "NET_TICKTIME=60, 150, 0",
-        "ELECTION_TIMEOUT_SECONDS=3, 150, 6000",
-        "MIRROR_LAG_MILLIS=0 LEADER_SILENCE_MILLIS=0, 0, 0",
-        "MIRROR_DEADLINE_SECONDS=9 MIRROR_LAG_MILLIS=300 NET_TICKTIME=60 LEADER_SILENCE_MILLIS=4000, 300, 4000"
+        "ROLE=broker, 150, 2000, true",
+        "MIRROR_DEADLINE_SECONDS=5, 0, 2000, true",
+        "NET_TICKTIME=60, 150, 0, true",
+        "ELECTION_TIMEOUT_SECONDS=3, 150, 6000, false",
+        "ELECTION_TIMEOUT_SECONDS=3 MIRROR_LAG_MILLIS=500, 500, 6000, true",
+        "MIRROR_LAG_MILLIS=0 LEADER_SILENCE_MILLIS=0, 0, 0, true",
+        "MIRROR_DEADLINE_SECONDS=9 MIRROR_LAG_MILLIS=300 NET_TICKTIME=60 LEADER_SILENCE_MILLIS=4000, 300, 4000, true"
     })
-    void timersThatAnOperatorHasSetKeepTheirMeaning(String variables, long lag, long silence) {
-        assertThat(with(variables)).isEqualTo(new EarlyFailover(Duration.ofMillis(lag), Duration.ofMillis(silence)));
+    void timersThatAnOperatorHasSetKeepTheirMeaning(String variables, long lag, long silence, boolean elects) {
+        assertThat(with(variables)).isEqualTo(new EarlyFailover(Duration.ofMillis(lag), Duration.ofMillis(silence), elects));
     }
 
     @Test

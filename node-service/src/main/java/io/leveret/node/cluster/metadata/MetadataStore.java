@@ -56,6 +56,9 @@ public interface MetadataStore extends Definitions {
     /** Registers a callback for each new Raft leader. It must not block. */
     default void addRaftLeaderListener(Runnable task) {}
 
+    /** Reports a node that has stopped responding. If it leads Raft, that may start an election. Does not block. */
+    default void onNodeSilent(NodeName node) {}
+
     /** Whether this node is the Raft leader. A hint only, because Raft checks each proposal anyway. */
     default boolean isRaftLeader() {
         return localNode().equals(raftLeader());

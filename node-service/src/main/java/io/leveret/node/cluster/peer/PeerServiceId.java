@@ -36,7 +36,9 @@ public enum PeerServiceId {
     /** Asks a node which of its links work. Requires the link_reports feature flag. */
     LINK_REPORTS(16),
     /** Acquires MQTT client ids, and reads retained messages. Requires the mqtt feature flag. */
-    MQTT(17);
+    MQTT(17),
+    /** Asks a voter whether the Raft leader is silent to it too. Requires the election_polls feature flag. */
+    ELECTION_POLLS(18);
 
     private final int number;
 

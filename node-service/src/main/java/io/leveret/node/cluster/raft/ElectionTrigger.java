@@ -1,23 +1,34 @@
 package io.leveret.node.cluster.raft;
 
 import io.leveret.model.NodeName;
+import io.leveret.model.server.ConditionLog;
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * Starts an election as soon as the Raft leader has exited, or has been silent for the election timeout. In the first
- * case, {@link EarlyElectionTimer} staggers the voters. Runs on the metadata worker thread, but
- * {@link #onProcessExited} is thread-safe.
+ * Starts an election as soon as the Raft leader has exited, has been silent for the election timeout, or has failed an
+ * {@link ElectionPoll}. In the first case, {@link EarlyElectionTimer} staggers the voters. Runs on the metadata worker
+ * thread, but the methods that report an event are thread-safe.
  */
 final class ElectionTrigger implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ElectionTrigger.class);
 
     /** Interval between pre-vote rounds. Also allows the leader's heartbeat to arrive after all nodes were paused. */
     private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
@@ -29,10 +40,15 @@ final class ElectionTrigger implements AutoCloseable {
     private final Duration timeout;
     private final Runnable wakeWorker;
     private final NodeName self;
-    private final Queue<NodeName> exitedNodes = new ConcurrentLinkedQueue<>();
+    /** The events from other threads. Each takes the current time. */
+    private final Queue<LongConsumer> events = new ConcurrentLinkedQueue<>();
+
     private final EarlyElectionTimer earlyElection = new EarlyElectionTimer();
     private final PreVoteRequester preVotes = new PreVoteRequester();
-    private volatile boolean detectsSilence;
+    private final ElectionPoll poll;
+    /** Null unless silence detection is enabled. */
+    private volatile @Nullable ElectionPeers peers;
+
     private @Nullable PreVoteState preVoteState;
     /** Time of the next check, which is the earliest that the Raft leader's heartbeat timeout can expire. */
     private long nextCheckAt;
@@ -56,25 +72,43 @@ final class ElectionTrigger implements AutoCloseable {
         this.timeout = settings.minElectionTimeout();
         this.self = settings.node();
         this.wakeWorker = wakeWorker;
+        this.poll = new ElectionPoll(new PollHost(), now);
     }
 
     /** Enables early elections when the Raft leader stops responding. Otherwise only Ratis's slower timer applies. */
-    void enableSilenceDetection() {
-        detectsSilence = true;
+    void enableSilenceDetection(ElectionPeers links) {
+        peers = links;
     }
 
     void onProcessExited(NodeName node) {
-        exitedNodes.add(node);
+        submit(now -> earlyElection.onProcessExited(node, now));
+    }
+
+    void onNodeSilent(NodeName node) {
+        submit(now -> poll.onNodeSilent(node, now));
+    }
+
+    CompletionStage<Boolean> onPolled(Candidacy candidate) {
+        if (peers == null) {
+            return CompletableFuture.completedFuture(false);
+        }
+        CompletableFuture<Boolean> response = new CompletableFuture<>();
+        submit(now -> poll.onPolled(candidate, response::complete, now));
+        return response;
+    }
+
+    private void submit(LongConsumer event) {
+        events.add(event);
         wakeWorker.run();
     }
 
     /** Starts an election if one is due. Returns the nanoseconds until the next call is due. */
     long step(long now, Supplier<Set<NodeName>> voters) {
-        for (NodeName node = exitedNodes.poll(); node != null; node = exitedNodes.poll()) {
-            earlyElection.onProcessExited(node, now);
+        for (LongConsumer event = events.poll(); event != null; event = events.poll()) {
+            event.accept(now);
         }
         RaftPeerId leader = raft.leader();
-        long delayNanos = detectsSilence ? checkSilence(leader, now) : Long.MAX_VALUE;
+        long delayNanos = peers == null ? Long.MAX_VALUE : Math.min(poll.step(now), checkSilence(leader, now));
         NodeName leaderName = leader == null ? null : new NodeName(leader.toString());
         if (earlyElection.isPending() && earlyElection.checkDue(now, self, leaderName, voters.get())) {
             raft.electionPolicy().startElectionNow();
@@ -117,6 +151,55 @@ final class ElectionTrigger implements AutoCloseable {
         preVoteState = null;
         nextCheckAt = now + Math.max(STAGGER_NANOS, nanos);
         return nextCheckAt - now;
+    }
+
+    private final class PollHost implements ElectionPoll.Host {
+        private final ConditionLog refusals = new ConditionLog(LOG, Level.INFO);
+
+        @Override
+        public ElectionPoll.@Nullable Follower follower() {
+            RaftServer.Division division = raft.division();
+            RaftPeerId leader = raft.leader();
+            if (division == null || leader == null || !division.getInfo().isFollower()) {
+                return null;
+            }
+            Set<NodeName> voters = new HashSet<>();
+            for (RaftPeer voter : raft.currentVoters()) {
+                voters.add(new NodeName(voter.getId().toString()));
+            }
+            TermIndex last = voters.contains(self) ? division.getRaftLog().getLastEntryTermIndex() : null;
+            long term = division.getInfo().getCurrentTerm();
+            return new ElectionPoll.Follower(
+                    new NodeName(leader.toString()),
+                    PreVoteRequester.leaderSilence(division).toNanos(),
+                    last == null
+                            ? new Candidacy(self, term, 0, 0)
+                            : new Candidacy(self, term, last.getTerm(), last.getIndex()),
+                    voters);
+        }
+
+        @Override
+        public ElectionPeers.@Nullable Activity probe(NodeName leader) {
+            ElectionPeers links = peers;
+            return links == null ? null : links.probe(leader);
+        }
+
+        @Override
+        public void poll(NodeName voter, Candidacy candidacy, Runnable onAgreed) {
+            Objects.requireNonNull(peers).poll(voter, candidacy).thenAccept(agrees -> {
+                if (agrees) {
+                    submit(now -> onAgreed.run());
+                } else {
+                    refusals.report("voter {} does not agree to an early election", voter);
+                }
+            });
+        }
+
+        @Override
+        public void startElection() {
+            LOG.info("the Raft leader {} does not respond to a majority of the voters", raft.leader());
+            raft.electionPolicy().startElectionNow();
+        }
     }
 
     @Override

@@ -156,8 +156,18 @@ public final class RatisMetadataStore implements MetadataStore, AutoCloseable {
     }
 
     /** Enables early elections when the Raft leader stops responding. May be called from any thread. */
-    public void enableLeaderSilenceDetection() {
-        elections.enableSilenceDetection();
+    public void enableLeaderSilenceDetection(ElectionPeers peers) {
+        elections.enableSilenceDetection(peers);
+    }
+
+    @Override
+    public void onNodeSilent(NodeName node) {
+        elections.onNodeSilent(node);
+    }
+
+    /** Completes with whether this node agrees to an early election. May be called from any thread. */
+    public CompletionStage<Boolean> onElectionPoll(Candidacy candidate) {
+        return elections.onPolled(candidate);
     }
 
     /** Makes one attempt to transfer the Raft leadership, if this node has it. May be called from any thread. */

@@ -45,9 +45,13 @@ public final class EarlyFailoverMonitor {
 
     /** @param silenceTimeout how long a node may be unresponsive; zero disables early failover */
     public static void start(
-            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, Duration silenceTimeout) {
+            RatisMetadataStore store,
+            PeerTransport transport,
+            ElectionLinks links,
+            SerialExecutor executor,
+            Duration silenceTimeout) {
         if (!silenceTimeout.isZero()) {
-            store.enableLeaderSilenceDetection();
+            store.enableLeaderSilenceDetection(links);
             executor.execute(new EarlyFailoverMonitor(store, transport, executor, silenceTimeout)::check);
         }
     }

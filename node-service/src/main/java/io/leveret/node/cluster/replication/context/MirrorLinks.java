@@ -67,6 +67,9 @@ record MirrorLinks(
         if (EvictionRules.breaksZoneRedundancy(store.cluster(), command)) {
             return;
         }
+        if (isSilent) {
+            store.onNodeSilent(name); // a silent Raft leader cannot commit its own eviction
+        }
         String cause = isSilent ? "does not respond" : "stores messages too slowly";
         totals.setEvictionCause(name, cause);
         store.propose(command).thenAccept(outcome -> {
