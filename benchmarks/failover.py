@@ -9,6 +9,7 @@ new clusters. Only processes of these commands are frozen and killed.
 import argparse
 import asyncio
 import os
+import re
 import signal
 import threading
 import time
@@ -25,12 +26,15 @@ from pika.adapters.asyncio_connection import AsyncioConnection
 
 import chart
 from compare import confirm, exclusive_queue
-from harness import Cluster, Processes, await_mirrors, cpu_micros, raise_file_limit, report, started
+from harness import Cluster, await_mirrors, cpu_micros, data_directory, raise_file_limit, report, started
+from load import Route, running_load
 
 COLD_SECONDS, STREAM_SECONDS = 6, 5
 BEFORE_SECONDS, FREEZE_SECONDS, AFTER_SECONDS = 1, 15, 4
 # The clusters take their freezes side by side, so many seconds apart.
 STAGGER_SECONDS = 1
+# Longer than the routing lease, and than the silence after which a node's queues fail over.
+SHORT_FREEZE_SECONDS = 2.5
 CLIENTS, CLIENTS_AT_ONCE = 1000, 100
 FROZEN_MIRROR = "Pause: a mirror freezes"
 
@@ -72,7 +76,7 @@ def confirms_during(cluster: Cluster, fault: Fault, delay: float, count: int) ->
     cluster.declare_many(queues, leader)
     if count > 1 and not cluster.arguments:
         await_mirrors(cluster, "ha.pause.", count)
-    pid = int(Processes(cluster.port + victim, cluster.port + victim).pids.pop())
+    pid = cluster.pid_of(victim)
     lasts = FREEZE_SECONDS if fault.signal == signal.SIGSTOP else 0
     with cluster.channel(publisher) as channel:
         def publish(queue: str) -> None:
@@ -92,6 +96,39 @@ def confirms_during(cluster: Cluster, fault: Fault, delay: float, count: int) ->
                 break
             time.sleep(0.005)
     return times
+
+
+def raft_term(cluster: Cluster) -> int:
+    """Each election raises the term by one, even if nobody wins it. No release has a metric for it."""
+    files = (each for pid in cluster.pids for each in data_directory(pid).rglob("raft-meta"))
+    return max(int(term) for each in files for term in re.findall(r"^term=(\d+)", each.read_text(), re.MULTILINE))
+
+
+def await_raft_leader(cluster: Cluster) -> int:
+    while True:
+        nodes = cluster.request("GET", "nodes")
+        leaders = [each["name"] for each in nodes if each["raft_leader"]]
+        if len(leaders) == 1 and all(each["running"] and not each["paused"] for each in nodes):
+            return number(cluster, leaders[0])
+        time.sleep(0.2)
+
+
+def freeze_raft_leader(cluster: Cluster) -> float:
+    """Both other nodes lead a busy queue. Returns the longest wait for a confirm, until a second after the freeze."""
+    victim = await_raft_leader(cluster)
+    pid = cluster.pid_of(victim)
+    with running_load(cluster, [Route(leader=each, client=each) for each in range(3) if each != victim]) as load:
+        time.sleep(BEFORE_SECONDS)
+        start = time.monotonic()
+        os.kill(pid, signal.SIGSTOP)
+        try:
+            time.sleep(SHORT_FREEZE_SECONDS)
+            while load.is_stalled() and time.monotonic() - start < FREEZE_SECONDS:
+                time.sleep(0.1)
+        finally:
+            os.kill(pid, signal.SIGCONT)
+        time.sleep(1)
+    return load.longest_wait(start, time.monotonic())
 
 
 def report_pause(scenario: str, cluster: Cluster, times: list[float]) -> None:

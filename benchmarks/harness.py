@@ -50,6 +50,11 @@ def process_cpu_seconds(pid: int | str) -> float:
     return sum(map(int, process_stat(pid)[11:13])) / os.sysconf("SC_CLK_TCK")
 
 
+def data_directory(pid: str) -> Path:
+    environment = b"\0" + Path(f"/proc/{pid}/environ").read_bytes()
+    return Path(os.fsdecode(environment.split(b"\0LEVERET_DATA=")[1].partition(b"\0")[0]))
+
+
 def request(port: int, method: str, path: str, body: object = None) -> Any:
     headers = {"Content-Type": "application/json", "Authorization": "Basic " + b64encode(b"guest:guest").decode()}
     url = f"http://127.0.0.1:{port + 10000}/api/{path}"
@@ -78,6 +83,9 @@ class Processes:
                 counts[status] = int(status.read_text().partition("\nvoluntary_ctxt_switches:")[2].split()[0])
         return counts
 
+    def wake_ups_since(self, before: dict[Path, int]) -> int:
+        return sum(count - before.get(thread, 0) for thread, count in self.wake_ups().items())
+
     def resident_mib(self) -> float:
         """Returns the resident memory of the largest process."""
         pages = max(int(Path(f"/proc/{pid}/statm").read_text().split()[1]) for pid in self.pids)
@@ -85,21 +93,26 @@ class Processes:
 
 
 class Cluster(Processes):
-    def __init__(self, text: str) -> None:
+    def __init__(self, text: str, nodes: int = 3) -> None:
         self.name, address = text.split("=")
         port, _, kind = address.partition(":")
         self.port = int(port)
         self.stream_login = "guest:guest"
         self.arguments = {"x-queue-type": kind} if kind else {}
-        super().__init__(self.port, self.port + 2)
-        if len(self.pids) != 3:
-            sys.exit(f"{self.name}: expected three nodes from port {port}, found {len(self.pids)}")
+        self.script_pid: int | None = None  # of cluster.sh or rabbitmq.sh, if this program started it
+        super().__init__(self.port, self.port + nodes - 1)
+        if len(self.pids) != nodes:
+            sys.exit(f"{self.name}: expected {nodes} nodes from port {port}, found {len(self.pids)}")
         if not kind:
             policy = {"pattern": r"^ha\.", "definition": MIRRORED}
             self.request("PUT", "policies/%2f/compare", policy)
 
     def request(self, method: str, path: str, body: object = None) -> Any:
         return request(self.port, method, path, body)
+
+    def pid_of(self, node: int) -> int:
+        (pid,) = Processes(self.port + node, self.port + node).pids & self.pids
+        return int(pid)
 
     @contextmanager
     def channel(self, node: int = 0) -> Iterator[BlockingChannel]:
@@ -143,18 +156,19 @@ class Cluster(Processes):
 
 
 @contextmanager
-def started(text: str, log: IO[str] = sys.stderr) -> Iterator[Cluster]:
+def started(text: str, log: IO[str] = sys.stderr, nodes: int = 3) -> Iterator[Cluster]:
     """Runs the cluster NAME=PORT[:quorum]=COMMAND until the block ends."""
     name, address, command = text.split("=", 2)
     port = int(address.partition(":")[0])
     with subprocess.Popen(["sh", "-c", "exec env " + command], stdout=log, stderr=log) as process:
         try:
             deadline = time.monotonic() + 300
-            while not is_ready(port):
+            while not is_ready(port, nodes):
                 if process.poll() is not None or time.monotonic() > deadline:
                     sys.exit(f"{name}: the cluster did not start")
                 time.sleep(0.5)
-            cluster = Cluster(f"{name}={address}")
+            cluster = Cluster(f"{name}={address}", nodes)
+            cluster.script_pid = process.pid
             if not all(process.pid in ancestors(int(each)) for each in cluster.pids):
                 sys.exit(f"{name}: other processes listen on the ports from {port}")
             time.sleep(2)
@@ -169,23 +183,25 @@ def ancestors(pid: int) -> Iterator[int]:
         yield pid
 
 
-def is_ready(port: int) -> bool:
+def is_ready(port: int, nodes: int = 3) -> bool:
     with suppress(OSError):
         return (
-            len(Processes(port, port + 2).pids) == 3
-            and sum(bool(each.get("running")) for each in request(port, "GET", "nodes")) == 3
+            len(Processes(port, port + nodes - 1).pids) == nodes
+            and sum(bool(each.get("running")) for each in request(port, "GET", "nodes")) == nodes
         )
     return False
 
 
 def await_mirrors(cluster: Cluster, prefix: str, count: int, max_poll_seconds: float = 2) -> None:
-    """Without statistics the list is cheap and current. RabbitMQ collects them only every five seconds."""
+    """Waits until the queues have two synchronised mirrors, or three online members if they are quorum queues.
+
+    Without statistics the list is cheap and current. RabbitMQ collects them only every five seconds.
+    """
+    column, replicas = ("online", 3) if cluster.arguments else ("synchronised_slave_nodes", 2)
     while True:
         start = time.monotonic()
-        queues = cluster.request("GET", "queues/%2f?disable_stats=true&columns=name,synchronised_slave_nodes")
-        if count == sum(
-            each["name"].startswith(prefix) and len(each.get("synchronised_slave_nodes") or []) == 2 for each in queues
-        ):
+        queues = cluster.request("GET", f"queues/%2f?disable_stats=true&columns=name,{column}")
+        if count == sum(each["name"].startswith(prefix) and len(each.get(column) or []) == replicas for each in queues):
             return
         time.sleep(max(0.1, min(max_poll_seconds, 4 * (time.monotonic() - start))))
 
@@ -230,9 +246,14 @@ def stream(cluster: Cluster, class_path: str, seconds: int, consumer_node: int =
         return list(csv.DictReader(metrics.read_text().splitlines()))
 
 
+def saturate(cluster: Cluster, class_path: str, seconds: int) -> float:
+    """Returns the number of messages received."""
+    return sum(float(each["received (msg/s)"]) for each in stream(cluster, class_path, seconds))
+
+
 def cpu_micros(cluster: Cluster, class_path: str, seconds: int = 10) -> float:
     before = cluster.cpu_seconds()
-    received = sum(float(each["received (msg/s)"]) for each in stream(cluster, class_path, seconds))
+    received = saturate(cluster, class_path, seconds)
     return 1e6 * (cluster.cpu_seconds() - before) / received
 
 

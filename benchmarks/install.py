@@ -28,10 +28,14 @@ class Broker(NamedTuple):
     name: str
     specification: str  # for harness.started
     inter_node_ports: list[int]
+    nodes: int = 3
 
     def with_environment(self, assignments: str) -> "Broker":
         name, address, command = self.specification.split("=", 2)
         return self._replace(specification=f"{name}={address}={assignments} {command}")
+
+    def with_nodes(self, count: int) -> "Broker":
+        return self.with_environment(f"NODES={count}")._replace(nodes=count)
 
 
 def install_perf_test() -> str:
@@ -90,6 +94,6 @@ def install_leveret(name: str, port: int, checkout: Path) -> Broker:
         if not (home / "node-service.stamp").exists():
             sys.exit(f"{name}: the node's startup cache was not written")
         marker.touch()
-    command = shlex.join(map(str, [checkout / "benchmarks/cluster.sh", port, home]))
+    command = shlex.join(map(str, [f"BIN={checkout}/bin", CHECKOUT / "benchmarks/cluster.sh", port, home]))
     ports = [port + offset + each for offset in (11000, 12000, 13000) for each in range(3)]
     return Broker(name, f"{name}={port}={command}", ports)

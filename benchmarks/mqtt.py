@@ -10,10 +10,10 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import closing, suppress
 from pathlib import Path
 
-from harness import MIRRORED, Cluster, Processes, await_mirrors
+from harness import MIRRORED, Cluster, Processes, await_mirrors, data_directory
 from mqtt_client import RETAIN, Client, Reactor, check
 from scenarios import FALLS_BEHIND, MAX_LAG_MILLIS, NOT_APPLICABLE, Samples
-from tables import LEVERET, Sample
+from tables import LEVERET, LEVERET_BUILDS, Sample
 
 PORT_OFFSET = 16000
 NODES = 3
@@ -22,6 +22,7 @@ PAYLOAD_BYTES = 100
 RATE, TURN_SECONDS, WARM_UP_SECONDS = 1000, 3, 20
 MAX_IN_FLIGHT = 1000
 DEVICES, STORM_SECONDS = 10_000, 60
+NEW_DEVICES = 3000
 # Stays within RabbitMQ's listen backlog of 128 per node, beyond which a connect waits for a retransmission.
 MAX_CONNECTING = 300
 PROBE_INTERVAL_SECONDS = 0.05
@@ -208,6 +209,14 @@ class Fleet:
         self.reactor.run_until(lambda: not missing)
 
 
+def new_devices(cluster: Cluster) -> Samples:
+    with closing(Reactor()) as reactor:
+        fleet = Fleet(reactor, cluster, is_persistent=False)
+        before = cluster.cpu_seconds()
+        outcome = fleet.connect(range(NEW_DEVICES), node_offset=0)
+        yield [1000 * (cluster.cpu_seconds() - before) / NEW_DEVICES] if len(fleet.devices) == NEW_DEVICES else outcome
+
+
 def live_heap_kib(cluster: Cluster) -> list[float]:
     """Forces a full collection on each node."""
     histograms = (subprocess.check_output(["jcmd", pid, "GC.class_histogram"]) for pid in cluster.pids)
@@ -218,7 +227,7 @@ def storms(cluster: Cluster, is_persistent: bool, log: Path) -> Samples:
     mirror_sessions(cluster)
     with closing(Reactor()) as reactor:
         fleet = Fleet(reactor, cluster, is_persistent)
-        heap_before = sum(live_heap_kib(cluster)) if cluster.name == LEVERET else 0
+        heap_before = sum(live_heap_kib(cluster)) if cluster.name in LEVERET_BUILDS else 0
         log_start = log.stat().st_size
         yield fleet.connect(range(DEVICES), node_offset=0)
         # Those that were connecting at the deadline must not compete with the next storm.
@@ -226,7 +235,7 @@ def storms(cluster: Cluster, is_persistent: bool, log: Path) -> Samples:
         reconnection = fleet.connect(sorted(fleet.devices), node_offset=1)
         check(all(each.is_resumed == is_persistent for each in fleet.devices.values()), "wrong Session Present flag")
         yield reconnection
-        if cluster.name == LEVERET:
+        if cluster.name in LEVERET_BUILDS:
             yield [log.read_bytes().count(LEASE_LAPSE, log_start)]
             yield [(sum(live_heap_kib(cluster)) - heap_before) / (len(reactor.clients) - len(fleet.probes))]
         else:
@@ -241,9 +250,7 @@ def file_sizes(directory: Path) -> Iterator[int]:
 
 
 def data_mib(pid: str) -> float:
-    environment = b"\0" + Path(f"/proc/{pid}/environ").read_bytes()
-    directory = environment.split(b"\0LEVERET_DATA=")[1].partition(b"\0")[0]
-    return sum(file_sizes(Path(os.fsdecode(directory)))) / 2**20
+    return sum(file_sizes(data_directory(pid))) / 2**20
 
 
 class RetainedTopics:

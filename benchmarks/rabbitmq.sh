@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs three nodes of RabbitMQ until it is ended, with the names and ports of benchmarks/cluster.sh. PREFIX is a conda
-# environment with rabbitmq-server.
+# environment with rabbitmq-server. SIGUSR1 starts the last node again.
 set -eu
 port=${1:?usage: benchmarks/rabbitmq.sh PORT PREFIX}
 prefix=${2:?usage: benchmarks/rabbitmq.sh PORT PREFIX}
@@ -16,7 +16,8 @@ plugins=rabbitmq_management
 [ "${STOMP:-}" != true ] || plugins=$plugins,rabbitmq_stomp
 [ "${MQTT:-}" != true ] || plugins=$plugins,rabbitmq_mqtt
 echo "[$plugins]." >"$data/plugins"
-for each in $port $((port + 1)) $((port + 2)); do
+start_node() {
+  each=$1
   cat >"$data/$each.conf" <<CONF
 listeners.tcp.default = 127.0.0.1:$each
 management.tcp.ip = 127.0.0.1
@@ -32,5 +33,7 @@ CONF
     RABBITMQ_MNESIA_BASE=$data/$each RABBITMQ_LOG_BASE=$data/$each RABBITMQ_PID_FILE=$data/$each.pid \
     RABBITMQ_ENABLED_PLUGINS_FILE=$data/plugins RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS='-kernel inet_dist_use_interface {127,0,0,1}' \
     "$prefix/lib/rabbitmq/sbin/rabbitmq-server" &
-done
-wait
+}
+trap 'start_node $((port + 2))' USR1
+for each in $port $((port + 1)) $((port + 2)); do start_node "$each"; done
+until wait; do :; done

@@ -6,11 +6,11 @@ usage: benchmarks/rates.py PERFTEST_CLASS_PATH NAME=PORT[:quorum] ...
 The clusters are as for compare.py, and take turns. Counting system calls needs perf and root, and has its own round.
 """
 
-import shutil
-import subprocess
 import sys
+import time
 from statistics import median
 
+import counters
 from harness import Cluster, Generator, Latencies, report, start_generator
 
 RATES = (200, 1000, 5000)
@@ -29,11 +29,12 @@ def measure(generator: Generator, cluster: Cluster, rate: int, seconds: int = SE
 
 
 def count_system_calls(generator: Generator, cluster: Cluster, rate: int, seconds: int = SECONDS - 1) -> float:
-    command = ["perf", "stat", "-x,", "-e", "raw_syscalls:sys_enter", "-p", ",".join(cluster.pids)]
     with generator.stream(cluster, rate, seconds + 1):
-        output = subprocess.check_output([*command, "sleep", str(seconds)], stderr=subprocess.STDOUT, text=True)
+        with counters.system_calls(cluster) as stop:
+            time.sleep(seconds)
+            calls = stop()
         generator.finish()
-    return int(output.split(",")[0]) / (rate * seconds)
+    return calls / (rate * seconds)
 
 
 def compare_at(rate: int, generator: Generator, clusters: list[Cluster]) -> None:
@@ -43,7 +44,7 @@ def compare_at(rate: int, generator: Generator, clusters: list[Cluster]) -> None
         report(f"{rate}/s: CPU per message", "µs", cluster, cpu)
         for name, millis in zip(Latencies._fields, latencies, strict=True):
             report(f"{rate}/s: {name.replace('_', ' ')}", "ms", cluster, millis)
-        if shutil.which("perf"):
+        if counters.can_count_system_calls():
             report(f"{rate}/s: system calls", "per message", cluster, count_system_calls(generator, cluster, rate))
 
 

@@ -23,16 +23,24 @@ from network import Namespace
 from sections import OUTPUT, START_INTERVAL_SECONDS, Comparison, print_progress
 from tables import BASELINE, CHECKOUT, MQTT_SECTIONS, SECTIONS, Results, Section
 
-BASELINE_SECTIONS = ("startup", "saturation", "failover")
 REPEATED_ROWS = {
     "saturation": "warm CPU",
     "everyday": "the steady publisher",
     "rates": "each row",
+    "counts": "each row",
     "mqtt_messages": "each row",
     "mqtt_subscriptions": "each row",
 }
-# Failover gets its own clusters, so that the baseline, which skips sections, is as warm as the others.
-SEPARATE_SECTIONS = ("failover", *MQTT_SECTIONS)
+# These start a cluster for each scenario.
+SELF_STARTING_SECTIONS = ("elections", "scale", "new_devices", *MQTT_SECTIONS)
+# The sections of a group share their clusters.
+GROUPS = [
+    ["startup", "saturation", "everyday", "rates", "services", "network"],
+    ["counts"],
+    ["failover"],
+    ["first_load", "restart", "takeover"],
+    *([each] for each in SELF_STARTING_SECTIONS),
+]
 
 
 def parse_options() -> argparse.Namespace:
@@ -44,6 +52,7 @@ def parse_options() -> argparse.Namespace:
     add("--baseline", type=Path, metavar="CHECKOUT", help="another built Leveret, whose results are only printed")
     add("--print-only", action="store_true", help="leave results.json, the tables and the charts unchanged")
     add("--no-rabbitmq", action="store_true", help="measure only Leveret and the baseline; implies --print-only")
+    add("--no-rabbitmq-3", action="store_true", help="omit only the older RabbitMQ; implies --print-only")
     add("--no-build", action="store_true", help="use the jars that this checkout already has")
     add("--install-only", action="store_true", help="download, build and prepare, but do not measure")
     options = parser.parse_args()
@@ -52,24 +61,21 @@ def parse_options() -> argparse.Namespace:
         parser.error(f"unknown section '{unknown[0]}'; choose from {', '.join(SECTIONS)}")
     if min(options.rounds, options.turns) < 1:
         parser.error("--rounds and --turns must be at least 1")
-    if options.baseline and not (options.baseline / "benchmarks/cluster.sh").exists():
+    if options.baseline and not (options.baseline / "bin/run-node").exists():
         parser.error(f"{options.baseline} is not a checkout of Leveret")
     options.sections = [each for each in SECTIONS if each in (options.sections or SECTIONS)]
-    options.print_only |= options.no_rabbitmq
+    options.print_only |= options.no_rabbitmq or options.no_rabbitmq_3
     return options
-
-
-def is_only_mqtt(options: argparse.Namespace) -> bool:
-    """Such a run needs neither PerfTest nor RabbitMQ 4."""
-    return set(options.sections) <= set(MQTT_SECTIONS)
 
 
 def install_brokers(options: argparse.Namespace) -> list[Broker]:
     brokers = []
+    columns = {name for section in options.sections for name in tables.columns_of(section)}
     if not options.no_rabbitmq:
         print_progress("Installing RabbitMQ")
-        brokers.append(install.install_rabbitmq(tables.RABBITMQ_3, 7672, is_quorum=False))
-        if not is_only_mqtt(options):
+        if tables.RABBITMQ_3 in columns and not options.no_rabbitmq_3:
+            brokers.append(install.install_rabbitmq(tables.RABBITMQ_3, 7672, is_quorum=False))
+        if tables.RABBITMQ_4 in columns:
             brokers.append(install.install_rabbitmq(tables.RABBITMQ_4, 7682, is_quorum=True))
     if options.baseline:
         print_progress("Preparing the baseline")
@@ -107,8 +113,7 @@ def store(name: str, section: Section) -> None:
 
 
 def brokers_of(section: str, brokers: list[Broker]) -> list[Broker]:
-    names = [*tables.columns_of(section), *([BASELINE] if section in BASELINE_SECTIONS else [])]
-    return [each for each in brokers if each.name in names]
+    return [each for each in brokers if each.name in (*tables.columns_of(section), BASELINE)]
 
 
 def measure(
@@ -116,18 +121,15 @@ def measure(
 ) -> Results:
     results: Results = {}
     environment = describe_environment()
-    groups = [[each for each in options.sections if each not in SEPARATE_SECTIONS]]
-    groups += [[each] for each in options.sections if each in SEPARATE_SECTIONS]
+    groups = [[each for each in group if each in options.sections] for group in GROUPS]
     for round_number in range(1, options.rounds + 1):
         for group in filter(None, groups):
             members = brokers_of(group[0], brokers)
             with closing(Comparison(members, class_path, options.turns, namespace)) as comparison:
-                if group[0] not in MQTT_SECTIONS:  # it starts a cluster for each scenario
+                if group[0] not in SELF_STARTING_SECTIONS:
                     comparison.start(members, START_INTERVAL_SECONDS if "startup" in group else 0)
                 for index, name in enumerate(group):
                     print_progress(f"Section {name}, round {round_number} of {options.rounds}")
-                    if name not in BASELINE_SECTIONS:
-                        comparison.stop(BASELINE)
                     section = results.setdefault(name, Section(conditions="", samples={}))
                     comparison.run(name, section["samples"])
                     method = describe_method(name, group[:index], round_number, options.turns)
@@ -143,7 +145,7 @@ def main() -> int:
     options = parse_options()
     try:
         class_path = ""
-        if not is_only_mqtt(options):
+        if not set(options.sections) <= set(SELF_STARTING_SECTIONS):
             print_progress("Installing PerfTest")
             class_path = install.install_perf_test()
         brokers = install_brokers(options)

@@ -4,21 +4,24 @@ import asyncio
 import os
 import re
 import subprocess
+import sys
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator
 from concurrent.futures import ProcessPoolExecutor
+from contextlib import ExitStack
 from functools import partial
 from itertools import islice, pairwise
 from math import floor
 from statistics import mean, median
 
 import compare
+import counters
 import failover
 import harness
 import rates
 import tables
-from harness import MIRRORED, PERSISTENT, QUEUE, Cluster
+from harness import MIRRORED, PERSISTENT, QUEUE, Cluster, Processes
 from tables import Sample
 
 Samples = Iterator[Sample]
@@ -27,6 +30,7 @@ NOT_APPLICABLE, FALLS_BEHIND = "n/a", "falls behind"
 COLD_SECONDS = 4
 BINDERS, BIND_SECONDS = 4, 3
 RATE_SECONDS = 4
+FIRST_LOAD_RATE, FIRST_LOAD_SECONDS = 200, 10
 MAX_LAG_MILLIS = 1000
 SERVICES, SERVICE_SECONDS = 100, 8
 LINK_MEGABITS = 100
@@ -44,6 +48,8 @@ def idle_memory(cluster: Cluster, not_before: float) -> Samples:
 
 def cold_requests(cluster: Cluster, ready_at: float) -> Samples:
     yield from idle_memory(cluster, ready_at + 60)
+    admin = Processes(cluster.port + 10000, cluster.port + 10000)
+    yield [admin.resident_mib()] if cluster.name in tables.LEVERET_BUILDS else NOT_APPLICABLE
     yield [time.monotonic() - ready_at]
     with cluster.queue() as channel:
         yield p50_and_p99(harness.sample_millis(lambda: harness.publish(channel), COLD_SECONDS))
@@ -56,6 +62,13 @@ def storm(cluster: Cluster) -> Samples:
     # The next measurement must not compete with the deletion of the exclusive queues.
     while cluster.queue_names():
         time.sleep(0.5)
+
+
+def first_load(cluster: Cluster, class_path: str) -> Samples:
+    with harness.start_generator(class_path) as generator:
+        cpu, confirm_p50, confirm_p99, *_ = rates.measure(generator, cluster, FIRST_LOAD_RATE, FIRST_LOAD_SECONDS)
+    yield [cpu]
+    yield [confirm_p50, confirm_p99]
 
 
 def saturation(cluster: Cluster, class_path: str, seconds: int) -> Samples:
@@ -134,6 +147,33 @@ def system_calls(cluster: Cluster, class_path: str, overloading_rates: list[int]
             yield FALLS_BEHIND if rate in overloading_rates else [rates.count_system_calls(generator, cluster, rate)]
 
 
+def counts(cluster: Cluster, class_path: str) -> Samples:
+    def count_per_message(send: Callable[[], float]) -> Samples:
+        with ExitStack() as counting:
+            can_count_calls = counters.can_count_system_calls()
+            stop = counting.enter_context(counters.system_calls(cluster)) if can_count_calls else None
+            bytes_before, wake_ups_before = allocated_bytes(), cluster.wake_ups()
+            messages = send()
+            calls = stop() if stop else None
+            wake_ups, allocated = cluster.wake_ups_since(wake_ups_before), allocated_bytes() - bytes_before
+        yield [allocated / messages]
+        yield tables.NOT_MEASURED if calls is None else [calls / messages]
+        yield [wake_ups / messages]
+
+    def await_stream(rate: int) -> float:
+        time.sleep(RATE_SECONDS)
+        return rate * RATE_SECONDS
+
+    with counters.allocations(cluster) as allocated_bytes:
+        yield from count_per_message(partial(harness.saturate, cluster, class_path, RATE_SECONDS + 1))
+        with harness.start_generator(class_path) as generator:
+            for rate in tables.RATES:
+                with generator.stream(cluster, rate, RATE_SECONDS + 1):
+                    samples = list(count_per_message(partial(await_stream, rate)))
+                    is_behind = generator.finish().confirm_p50 > MAX_LAG_MILLIS
+                yield from [FALLS_BEHIND] * len(samples) if is_behind else samples
+
+
 def services(cluster: Cluster, class_path: str, rate: int, warm_up_seconds: int) -> Samples:
     options = (
         f"--queue-pattern ha.service-%d --queue-pattern-from 1 --queue-pattern-to {SERVICES} --auto-delete false"
@@ -151,7 +191,7 @@ def services(cluster: Cluster, class_path: str, rate: int, warm_up_seconds: int)
             start, cpu_before, wake_ups_before = time.monotonic(), cluster.cpu_seconds(), cluster.wake_ups()
             measured = list(islice(reports, SERVICE_SECONDS))
             seconds, cpu = time.monotonic() - start, cluster.cpu_seconds() - cpu_before
-            wake_ups = sum(count - wake_ups_before.get(thread, 0) for thread, count in cluster.wake_ups().items())
+            wake_ups = cluster.wake_ups_since(wake_ups_before)
         finally:
             clients.kill()
     if len(measured) < SERVICE_SECONDS:
@@ -217,6 +257,16 @@ def large_messages(cluster: Cluster) -> Samples:
     millis, seconds = publish_during(cluster, 0.02, partial(publish_large, cluster))
     yield [median(millis), max(millis)]
     yield [seconds]
+
+
+def elections(cluster: Cluster, freezes: int) -> Samples:
+    compare.exclusive_queue(cluster, COLD_SECONDS)
+    term = failover.raft_term(cluster)
+    millis = [1000 * failover.freeze_raft_leader(cluster) for _ in range(freezes)]
+    print(f"{cluster.name}: pauses in ms:", *map(round, millis), file=sys.stderr, flush=True)
+    yield [median(millis), max(millis)]
+    yield [freezes]
+    yield [failover.raft_term(cluster) - term]
 
 
 def pause(cluster: Cluster, fault: failover.Fault) -> Samples:

@@ -1,6 +1,5 @@
 """The sections of run.py: the order in which clusters take their turns in the scenarios."""
 
-import shutil
 import signal
 import subprocess
 import sys
@@ -11,9 +10,12 @@ from functools import partial
 from pathlib import Path
 
 import compare
+import counters
 import failover
 import harness
 import mqtt
+import restarts
+import scale
 import scenarios
 import tables
 from harness import Cluster
@@ -24,7 +26,8 @@ from tables import FAILED, Row, Sample
 
 OUTPUT = tables.CHECKOUT / "target/benchmarks"
 TIMEOUT_SECONDS = 120
-MQTT_TIMEOUT_SECONDS = 240
+LONG_TIMEOUT_SECONDS = 240
+FREEZES_PER_TURN = 10
 # Longer than the requests to new nodes take, so that each cluster gets them at the same age.
 START_INTERVAL_SECONDS = 13
 # Longer than a failover takes, so that no two compete for the CPU.
@@ -47,11 +50,6 @@ def log_of(broker: Broker) -> Path:
 def delete_queues(cluster: Cluster) -> list[Sample]:
     cluster.delete_many([name for name in cluster.queue_names() if not name.startswith("amq.")])
     return []
-
-
-def can_count_system_calls() -> bool:
-    command = ["perf", "stat", "-e", "raw_syscalls:sys_enter", "true"]
-    return bool(shutil.which("perf")) and subprocess.run(command, capture_output=True).returncode == 0
 
 
 class Comparison:
@@ -78,7 +76,8 @@ class Comparison:
             resources = self.resources[broker.name] = ExitStack()
             log = resources.enter_context(log_of(broker).open("a"))
             try:
-                self.clusters[broker.name] = resources.enter_context(harness.started(broker.specification, log))
+                cluster = harness.started(broker.specification, log, broker.nodes)
+                self.clusters[broker.name] = resources.enter_context(cluster)
             except (SystemExit, OSError) as error:
                 print_progress(f"{error}; see {log.name}")
             self.idle_since[broker.name] = time.monotonic()
@@ -126,11 +125,13 @@ class Comparison:
             for name, measurement in measurements.items():
                 self.record(name, rows, measurement.collect(len(rows)))
 
-    def measure_alone(self, broker: Broker, rows: Sequence[Row], scenario: Scenario) -> None:
+    def measure_alone(
+        self, broker: Broker, rows: Sequence[Row], scenario: Scenario, timeout_seconds: int = LONG_TIMEOUT_SECONDS
+    ) -> None:
         """Runs the scenario on a new cluster, and kills that, because it may stay busy long after its clients left."""
         self.start([broker], interval_seconds=0)
         if cluster := self.clusters.get(broker.name):
-            with closing(Measurement(partial(scenario, cluster), MQTT_TIMEOUT_SECONDS)) as measurement:
+            with closing(Measurement(partial(scenario, cluster), timeout_seconds)) as measurement:
                 self.record(broker.name, rows, measurement.collect(len(rows)))
         else:
             self.record(broker.name, rows, [FAILED] * len(rows))
@@ -140,14 +141,14 @@ class Comparison:
         self.measure(rows, partial(scenarios.saturation, class_path=self.class_path, seconds=seconds), turns)
         self.is_warm = True
 
-    def warm_up(self) -> None:
+    def warm_up(self, seconds: int = 20) -> None:
         if not self.is_warm:
             print_progress("  Warming up")
-            self.saturate([], seconds=20)
+            self.saturate([], seconds)
 
     def run_startup(self) -> None:
         print_progress("  Waiting until the nodes are a minute old")
-        rows = [tables.IDLE_MEMORY, tables.NODE_AGE, *tables.COLD_REQUESTS]
+        rows = [tables.IDLE_MEMORY, tables.ADMIN_MEMORY, tables.NODE_AGE, *tables.COLD_REQUESTS]
         self.measure(rows, lambda cluster: scenarios.cold_requests(cluster, self.idle_since[cluster.name]))
         for row in tables.STORMS:
             self.measure([row], scenarios.storm)
@@ -177,7 +178,7 @@ class Comparison:
         self.warm_up()
         rows = [row for each in tables.RATES.values() for row in each]
         self.measure(rows, partial(scenarios.steady_rates, class_path=self.class_path), self.turns)
-        if can_count_system_calls():
+        if counters.can_count_system_calls():
             self.measure(list(tables.SYSTEM_CALLS.values()), count_system_calls, self.turns)
         else:
             print_progress("  Skipped the rows of system calls: they need perf and root")
@@ -207,6 +208,10 @@ class Comparison:
                 for name in self.clusters:
                     self.record(name, rows, [FAILED] * len(rows))
 
+    def run_counts(self) -> None:
+        self.warm_up()
+        self.measure(tables.COUNTS, partial(scenarios.counts, class_path=self.class_path), self.turns)
+
     def run_failover(self) -> None:
         self.measure([], lambda cluster: [[compare.confirm(cluster, 1000), compare.exclusive_queue(cluster)]])
         for fault, row in zip(failover.FAULTS, tables.PAUSES, strict=True):
@@ -215,6 +220,33 @@ class Comparison:
                 self.measure_concurrently(rows, partial(scenarios.pause, fault=fault))
             else:
                 self.measure(rows, partial(scenarios.pause, fault=fault), clean_up=False)
+
+    def run_first_load(self) -> None:
+        self.measure(tables.FIRST_LOAD, partial(scenarios.first_load, class_path=self.class_path))
+
+    def run_restart(self) -> None:
+        self.warm_up(seconds=10)
+        self.measure(tables.RESTART, restarts.restart)
+        # The measurement's process has ended, and only it knew the restarted node's new process.
+        for cluster in self.clusters.values():
+            cluster.pids = harness.Processes(cluster.port, cluster.port + 2).pids
+
+    def run_takeover(self) -> None:
+        self.measure(tables.TAKEOVER, restarts.takeover, clean_up=False)
+
+    def run_elections(self) -> None:
+        scenario = partial(scenarios.elections, freezes=FREEZES_PER_TURN * self.turns)
+        for broker in self.brokers:
+            self.measure_alone(broker, tables.ELECTIONS, scenario, LONG_TIMEOUT_SECONDS * self.turns)
+
+    def run_scale(self) -> None:
+        for nodes, rows in tables.SCALE.items():
+            for broker in self.brokers:
+                self.measure_alone(broker.with_nodes(nodes), rows, scale.costs)
+
+    def run_new_devices(self) -> None:
+        for broker in self.mqtt_brokers():
+            self.measure_alone(broker, tables.NEW_DEVICES, mqtt.new_devices)
 
     def mqtt_brokers(self) -> list[Broker]:
         return [each.with_environment("MQTT=true") for each in self.brokers]

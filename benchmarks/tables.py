@@ -15,6 +15,7 @@ CHECKOUT = Path(__file__).resolve().parent.parent
 RESULTS = CHECKOUT / "benchmarks/results.json"
 BROKERS = RABBITMQ_3, RABBITMQ_4, LEVERET = "RabbitMQ 3.13.7", "RabbitMQ 4.2.5", "Leveret"
 BASELINE = "Baseline"  # another checkout, whose results are not stored
+LEVERET_BUILDS = (BASELINE, LEVERET)
 FAILED, TIMED_OUT, NOT_MEASURED = "failed", "timed out", "not measured"
 
 # The values of one cell in one turn, or the reason why there are none.
@@ -36,6 +37,7 @@ class Row(NamedTuple):
 
 
 IDLE_MEMORY = Row("Resident memory of the largest node, idle", "MiB", "Memory of an idle node")
+ADMIN_MEMORY = Row("Resident memory of the admin, idle", "MiB")
 NODE_AGE = Row("Time from readiness to the first request", "s")
 COLD_REQUESTS = [
     Row("Publish 1 KB and wait: p50, p99", "ms"),
@@ -67,6 +69,11 @@ RATES = {
     for rate in (5000, 1000, 200)  # descending, because compilation distorts the lowest rate most
 }
 SYSTEM_CALLS = {rate: Row(f"{rate:,}/s: system calls per message", "") for rate in RATES}
+COUNTS = [
+    Row(f"{load}: {count} per message", "")
+    for load in ("Saturation", *(f"{rate:,}/s" for rate in RATES))
+    for count in ("bytes allocated", "system calls", "wake-ups")
+]
 SERVICES = {
     rate: [
         Row(f"{rate}/s: confirmed per second (higher is better)", ""),
@@ -93,6 +100,34 @@ PAUSES = [
 ]
 TIMELINE = Row("Confirms per tenth of a second around the freeze of a mirror", "")
 TIMELINE_TENTHS = range(-10, 190)
+ELECTIONS = [
+    Row("Longest wait for a confirm: median and worst freeze", "ms"),
+    Row("Freezes", ""),
+    Row("Elections", ""),
+]
+FIRST_LOAD = [Row("New nodes at 200/s: CPU per message", "µs"), Row("New nodes at 200/s: confirm p50, p99", "ms")]
+RESTART = [
+    Row("Longest wait for a confirm while the node stops", "ms"),
+    Row("Longest wait for a confirm after it starts", "ms"),
+    Row("Time from its start until all replicas are in sync", "s"),
+    *(
+        Row(f"{phase}: {metric}", unit)
+        for phase in ("Before the restart", "While it returns", "After it has returned")
+        for metric, unit in (("CPU per message", "µs"), ("confirm p50, p99", "ms"))
+    ),
+]
+TAKEOVER = [Row("Share of a dead node's 100 queues that each survivor takes over", "%")]
+SCALE = {
+    nodes: [
+        Row(f"{nodes} nodes, idle: share of a core, all nodes together", "%"),
+        Row(f"{nodes} nodes: CPU per message", "µs"),
+        Row(f"{nodes} nodes: wake-ups per message", ""),
+        Row(f"{nodes} nodes: CPU per declaration", "ms"),
+        Row(f"{nodes} nodes: wake-ups per declaration", ""),
+    ]
+    for nodes in (3, 5, 9)
+}
+NEW_DEVICES = [Row("3,000 new MQTT devices: CPU per device", "ms")]
 MQTT_MESSAGES = [
     Row("Saturation: CPU per message", "µs"),
     Row("Saturation: messages per second (higher is better)", ""),
@@ -124,13 +159,20 @@ MQTT_RETAINED = [
 
 # The rows of each section, with the sections in running order.
 SECTIONS = {
-    "startup": [NODE_AGE, IDLE_MEMORY, *COLD_REQUESTS, *STORMS],
+    "startup": [NODE_AGE, IDLE_MEMORY, ADMIN_MEMORY, *COLD_REQUESTS, *STORMS],
     "saturation": [COLD_CPU, WARM_CPU, RESTED_MEMORY],
     "everyday": [*BINDERS, *WARM_REQUESTS],
     "rates": [row for rate, rows in RATES.items() for row in (*rows, SYSTEM_CALLS[rate])],
     "services": [row for rows in SERVICES.values() for row in rows],
     "network": [SMALL_BATCHES, *BACKLOG, *LARGE_MESSAGES],
+    "counts": COUNTS,
     "failover": PAUSES,
+    "first_load": FIRST_LOAD,
+    "restart": RESTART,
+    "takeover": TAKEOVER,
+    "elections": ELECTIONS,
+    "scale": [row for rows in zip(*SCALE.values(), strict=True) for row in rows],
+    "new_devices": NEW_DEVICES,
     "mqtt_messages": [*MQTT_MESSAGES, *MQTT_QOS_2],
     "mqtt_subscriptions": MQTT_SUBSCRIPTIONS,
     "mqtt_devices": [*MQTT_CLEAN, *MQTT_PERSISTENT],
@@ -140,7 +182,7 @@ MQTT_SECTIONS = [each for each in SECTIONS if each.startswith("mqtt_")]
 
 
 def columns_of(section: str) -> Sequence[str]:
-    if section == "mqtt_retained":
+    if section in ("counts", "elections", "scale", "new_devices", "mqtt_retained"):
         return (LEVERET,)
     return (RABBITMQ_3, LEVERET) if section in MQTT_SECTIONS else BROKERS
 
