@@ -65,10 +65,15 @@ def storm(cluster: Cluster) -> Samples:
 
 
 def first_load(cluster: Cluster, class_path: str) -> Samples:
-    with harness.start_generator(class_path) as generator:
+    def measure() -> Samples:
         cpu, confirm_p50, confirm_p99, *_ = rates.measure(generator, cluster, FIRST_LOAD_RATE, FIRST_LOAD_SECONDS)
-    yield [cpu]
-    yield [confirm_p50, confirm_p99]
+        yield [cpu]
+        yield [confirm_p50, confirm_p99]
+
+    with harness.start_generator(class_path) as generator:
+        yield from measure()
+        rates.measure(generator, cluster, rates.WARM_UP_RATE, rates.WARM_UP_SECONDS)
+        yield from measure()
 
 
 def saturation(cluster: Cluster, class_path: str, seconds: int) -> Samples:

@@ -141,10 +141,10 @@ class Comparison:
         self.measure(rows, partial(scenarios.saturation, class_path=self.class_path, seconds=seconds), turns)
         self.is_warm = True
 
-    def warm_up(self, seconds: int = 20) -> None:
+    def warm_up(self) -> None:
         if not self.is_warm:
             print_progress("  Warming up")
-            self.saturate([], seconds)
+            self.saturate([], seconds=20)
 
     def run_startup(self) -> None:
         print_progress("  Waiting until the nodes are a minute old")
@@ -223,9 +223,10 @@ class Comparison:
 
     def run_first_load(self) -> None:
         self.measure(tables.FIRST_LOAD, partial(scenarios.first_load, class_path=self.class_path))
+        self.is_warm = True
 
     def run_restart(self) -> None:
-        self.warm_up(seconds=10)
+        self.warm_up()
         self.measure(tables.RESTART, restarts.restart)
         # The measurement's process has ended, and only it knew the restarted node's new process.
         for cluster in self.clusters.values():

@@ -105,7 +105,11 @@ ELECTIONS = [
     Row("Freezes", ""),
     Row("Elections", ""),
 ]
-FIRST_LOAD = [Row("New nodes at 200/s: CPU per message", "µs"), Row("New nodes at 200/s: confirm p50, p99", "ms")]
+FIRST_LOAD = [
+    Row(f"200/s {phase}: {metric}", unit)
+    for phase in ("as the first load", "after 40 s at 2,000/s")
+    for metric, unit in (("CPU per message", "µs"), ("confirm p50, p99", "ms"))
+]
 RESTART = [
     Row("Longest wait for a confirm while the node stops", "ms"),
     Row("Longest wait for a confirm after it starts", "ms"),
