@@ -119,6 +119,8 @@ public enum Feature {
     REQUEUE_BLOCKS(Level.V1_4_0, "Send the states of retries and pending dead letters to a mirror as bitmaps"),
     /** An older node closes the inter-node link on a request of this service. */
     ELECTION_POLLS(Level.V1_4_0, "Replace a silent Raft leader as soon as its mirrors lag"),
+    /** An older node cannot apply {@code ClusterCommand.SetSuccessor}. */
+    SUCCESSOR_BALANCE(Level.V1_4_0, "Let a rebalance spread the mirrors that take over from a failed node"),
     /** An older node cannot decode stored sessions, and would remove the mirrors that no policy asks for. */
     MQTT_SESSIONS(Level.V1_4_0, "Store the state of persistent MQTT sessions, and mirror them by default");
 

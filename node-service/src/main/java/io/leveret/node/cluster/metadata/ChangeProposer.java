@@ -18,6 +18,7 @@ public final class ChangeProposer {
     private final ReplicaSelector selector;
     private final DefinitionLimits limits;
     private final BiFunction<ClusterCommand, String, CompletionStage<Outcome>> proposer;
+    private final PendingDeclarations pending = new PendingDeclarations();
 
     /** @param proposer proposes a command on behalf of an author */
     public ChangeProposer(
@@ -55,7 +56,7 @@ public final class ChangeProposer {
             return refused("feature flag " + Feature.DECLARATION_BATCHES.flag() + " is not enabled");
         }
         List<ClusterCommand> steps = new ArrayList<>();
-        ClusterImage planned = image;
+        ClusterImage planned = pending.addTo(image);
         int plannedSteps = 0;
         boolean hasPairedVhost = !image.definitions().internal().replications().isEmpty();
         for (DefinitionChange change : declarations) {
@@ -77,7 +78,7 @@ public final class ChangeProposer {
         return limits.admitAll(
                 declarations.stream().map(ChangeProposer::unwrap).toList(),
                 image,
-                () -> proposer.apply(new ClusterCommand.DeclareAll(steps), author));
+                () -> pending.track(steps, image, proposer.apply(new ClusterCommand.DeclareAll(steps), author)));
     }
 
     private static DefinitionChange unwrap(DefinitionChange change) {
@@ -99,14 +100,19 @@ public final class ChangeProposer {
         if (!(change instanceof DefinitionChange.DeclareQueue declare)) {
             return proposer.apply(new ClusterCommand.Define(change), author);
         }
-        return proposer.apply(declareCommand(declare, store.cluster()), author).thenCompose(outcome -> {
+        return proposeQueue(declare, store.cluster(), author).thenCompose(outcome -> {
             if (outcome.isRefused() && outcome.requireRefusal().kind() == RefusalKind.UNAVAILABLE) {
                 // All chosen nodes have gone down in the meantime. Choose again from the latest metadata.
-                return store.clusterUpToDate()
-                        .thenCompose(image -> proposer.apply(declareCommand(declare, image), author));
+                return store.clusterUpToDate().thenCompose(image -> proposeQueue(declare, image, author));
             }
             return CompletableFuture.completedFuture(outcome);
         });
+    }
+
+    private CompletionStage<Outcome> proposeQueue(
+            DefinitionChange.DeclareQueue declare, ClusterImage image, String author) {
+        ClusterCommand command = declareCommand(declare, pending.addTo(image));
+        return pending.track(List.of(command), image, proposer.apply(command, author));
     }
 
     /** Checks the owner locally, and deletes exactly that queue with a command that older releases can apply. */

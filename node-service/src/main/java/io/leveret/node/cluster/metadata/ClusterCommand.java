@@ -173,6 +173,14 @@ public sealed interface ClusterCommand {
     }
 
     /**
+     * Makes an in-sync mirror the oldest one, by counting the older in-sync mirrors as newly added. These keep their
+     * messages, and stay in sync. Requires {@link Feature#SUCCESSOR_BALANCE}.
+     */
+    record SetSuccessor(List<Step> steps) implements ClusterCommand {
+        public record Step(long incarnation, NodeName node, long epoch) {}
+    }
+
+    /**
      * Adds or removes a quorum queue's replica on a node, and resizes the queue so that placement does not undo this.
      * Requires {@link Feature#QUORUM_MEMBERS}.
      */

@@ -39,7 +39,7 @@ public final class ClusterEdit {
     TreePMap<Long, QueueName> queuesByIncarnation = TreePMap.empty();
     TreePMap<ExchangeName, Long> transientExchanges = TreePMap.empty();
     TreePMap<NodeName, ClientResults> results = TreePMap.empty();
-    TreePMap<NodeName, NodeLoad> loads = TreePMap.empty();
+    NodeLoads loads = NodeLoads.NONE;
     TreePMap<String, TaskOwner> tasks = TreePMap.empty();
     int lastNodeNumber;
     long lastReplicaGeneration;
@@ -213,13 +213,8 @@ public final class ClusterEdit {
     }
 
     private void adjustLoads(@Nullable QueuePlacement placement, int delta) {
-        if (placement == null) {
-            return;
-        }
-        for (Replica replica : placement.replicas()) {
-            NodeLoad load = loads.getOrDefault(replica.node(), NodeLoad.NONE)
-                    .plus(placement.isLedBy(replica.node()) ? delta : 0, delta);
-            loads = load.equals(NodeLoad.NONE) ? loads.minus(replica.node()) : loads.plus(replica.node(), load);
+        if (placement != null) {
+            loads = loads.plus(placement.leader(), placement.nodes(), delta);
         }
     }
 }

@@ -43,9 +43,7 @@ public final class ClusterImage {
     final TreePMap<ExchangeName, Long> transientExchanges;
 
     public final TreePMap<NodeName, ClientResults> results;
-    /** The number of queues on each node, derived from the placements. */
-    final TreePMap<NodeName, NodeLoad> loads;
-
+    final NodeLoads loads;
     final TreePMap<String, TaskOwner> tasks;
 
     final int lastNodeNumber;
@@ -194,7 +192,12 @@ public final class ClusterImage {
     }
 
     public NodeLoad load(NodeName name) {
-        return loads.getOrDefault(name, NodeLoad.NONE);
+        return loads.of(name);
+    }
+
+    /** Returns how many of the queues led by {@code leader} have their oldest mirror on the other node. */
+    public int successorCount(NodeName leader, NodeName mirror) {
+        return loads.successorCount(leader, mirror);
     }
 
     /** Returns the owner of each cluster-wide singleton task. The map instance changes only when an owner does. */

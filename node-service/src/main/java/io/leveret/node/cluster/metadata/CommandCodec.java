@@ -32,6 +32,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.Rebuild;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.RenameNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.SetDraining;
+import io.leveret.node.cluster.metadata.ClusterCommand.SetSuccessor;
 import io.leveret.node.cluster.metadata.ClusterCommand.Shrink;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeTask;
 import java.util.HashMap;
@@ -413,6 +414,13 @@ public final class CommandCodec {
                 }),
                 in -> new RemoveReplica(in.getList(reader -> new RemoveReplica.Step(
                         reader.getVarint(), readNode(reader), reader.getVarint(), reader.getFlag()))));
+        register(
+                34,
+                SetSuccessor.class,
+                (out, c) ->
+                        out.putList(c.steps(), (writer, s) -> writeStep(writer, s.incarnation(), s.node(), s.epoch())),
+                in -> new SetSuccessor(in.getList(
+                        reader -> new SetSuccessor.Step(reader.getVarint(), readNode(reader), reader.getVarint()))));
         register(
                 31,
                 ClusterCommand.ChangeMember.class,

@@ -31,6 +31,7 @@ import io.leveret.node.cluster.metadata.ClusterCommand.Release;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
 import io.leveret.node.cluster.metadata.ClusterCommand.RenameNode;
 import io.leveret.node.cluster.metadata.ClusterCommand.SetDraining;
+import io.leveret.node.cluster.metadata.ClusterCommand.SetSuccessor;
 import io.leveret.node.cluster.metadata.ClusterCommand.Shrink;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeTask;
 import io.leveret.node.cluster.metadata.PlacementEdit.Cause;
@@ -78,6 +79,7 @@ final class CommandRules {
             rule(Rebuild.class, CommandRules::rebuild),
             rule(AddReplica.class, CommandRules::addReplica),
             rule(RemoveReplica.class, CommandRules::removeReplica),
+            rule(SetSuccessor.class, CommandRules::setSuccessor),
             rule(ClusterCommand.ChangeMember.class, QuorumGroupRules::changeMember),
             rule(Delete.class, CommandRules::delete),
             rule(Expire.class, CommandRules::expire),
@@ -329,6 +331,18 @@ final class CommandRules {
                         && (step.isForced()
                                 || (placement.awaitedForMerge().isEmpty() && !placement.isAbandoned(step.node()))),
                 (placement, step) -> placement.removeReplica(step.node()));
+    }
+
+    private static Outcome setSuccessor(ClusterEdit edit, SetSuccessor command) {
+        return applySteps(
+                edit,
+                command.steps(),
+                SetSuccessor.Step::incarnation,
+                (placement, step) -> placement.epoch() == step.epoch()
+                        && placement.leader() != null
+                        && !placement.isLedBy(step.node())
+                        && placement.isInSync(step.node()),
+                (placement, step) -> placement.setSuccessor(step.node()));
     }
 
     private static Outcome delete(ClusterEdit edit, Delete command) {

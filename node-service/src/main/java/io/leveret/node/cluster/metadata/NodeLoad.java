@@ -2,7 +2,7 @@ package io.leveret.node.cluster.metadata;
 
 /**
  * Counts the queue leaders and replicas on a node. Exclusive queues count as leaders, and leaders also count as
- * replicas. Maintained incrementally, so that placing a queue does not scan all queues.
+ * replicas.
  */
 public record NodeLoad(int leaders, int replicas) {
     public static final NodeLoad NONE = new NodeLoad(0, 0);

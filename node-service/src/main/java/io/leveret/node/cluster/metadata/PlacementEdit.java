@@ -123,6 +123,16 @@ final class PlacementEdit {
         replicas.add(new Replica(node, cluster.nextReplicaGeneration(), 0, false, false, false));
     }
 
+    /** Moves the in-sync mirrors that are older than the node's replica behind all other replicas. */
+    void setSuccessor(NodeName node) {
+        List<Replica> older = replicas.stream()
+                .takeWhile(replica -> !replica.node().equals(node))
+                .filter(replica -> replica.isInSync() && !replica.node().equals(leader))
+                .toList();
+        replicas.removeAll(older);
+        replicas.addAll(older);
+    }
+
     /** Moves a replica to its node's new name. The node is down, so it cannot be the leader. */
     void rename(NodeName from, NodeName to) {
         update(from, replica -> replica.withNode(to));

@@ -66,15 +66,16 @@ public final class DefaultReplicaSelector implements ReplicaSelector {
         if (mirroring == null) {
             return List.of(leader);
         }
-        Stream<NodeName> mirrors = switch (mirroring.mode()) {
-            case ALL -> loads.eligibleNodes().stream();
-            case EXACTLY -> ZoneAwareSelector.choose(loads, List.of(leader), List.of(), mirroring.count() - 1).stream();
-            case NODES -> listed.stream();
-        };
-        Set<NodeName> nodes = new LinkedHashSet<>();
-        nodes.add(leader);
-        mirrors.forEach(nodes::add);
-        return List.copyOf(nodes);
+        Set<NodeName> mirrors = new LinkedHashSet<>(
+                switch (mirroring.mode()) {
+                    case ALL -> loads.eligibleNodes();
+                    case EXACTLY ->
+                        ZoneAwareSelector.choose(loads, leader, List.of(leader), List.of(), mirroring.count() - 1);
+                    case NODES -> listed;
+                });
+        mirrors.remove(leader);
+        return Stream.concat(Stream.of(leader), MirrorOrder.of(loads, leader, mirrors).stream())
+                .toList();
     }
 
     /** @param listed the live nodes listed in a {@code nodes} policy, or empty */

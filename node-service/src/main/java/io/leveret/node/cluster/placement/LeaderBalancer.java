@@ -103,7 +103,7 @@ public final class LeaderBalancer {
         return moves;
     }
 
-    private static List<NodeName> eligibleTargets(
+    static List<NodeName> eligibleTargets(
             PlannedLoads loads, QueuePlacement queue, NodeName leader, MirroringPolicy policy) {
         return PlacementPlanner.eligibleLeaders(
                         loads, queue, PlacementPlanner.desiredPlacement(loads, queue, leader, policy))

@@ -429,6 +429,10 @@ public final class PlacementController implements AutoCloseable {
             NodeName leader = placement.leader();
             if (step instanceof PlacementStep.Add add && placement.replica(add.node()) == null) {
                 loads.recordReplicaAdded(add.node());
+                NodeName successorOf = add.successorOf();
+                if (successorOf != null) {
+                    loads.recordSuccessor(successorOf, add.node());
+                }
             } else if (step instanceof PlacementStep.Remove remove && placement.replica(remove.node()) != null) {
                 loads.recordReplicaRemoved(remove.node());
             } else if (step instanceof PlacementStep.Lead lead && leader != null && !placement.isLedBy(lead.node())) {

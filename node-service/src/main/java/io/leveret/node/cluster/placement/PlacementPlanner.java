@@ -70,10 +70,8 @@ public final class PlacementPlanner {
             return null;
         }
         DesiredPlacement desired = desiredPlacement(loads, queue, leader, policy);
-        for (NodeName node : desired.nodes()) {
-            if (queue.replica(node) == null) {
-                return new PlacementStep.Add(node);
-            }
+        if (desired.nodes().stream().anyMatch(node -> queue.replica(node) == null)) {
+            return nextAddition(loads, queue, leader, desired);
         }
         NodeName removable = findRemovable(loads, queue, desired);
         if (removable != null) {
@@ -84,6 +82,23 @@ public final class PlacementPlanner {
             newLeader = findReachableLeader(loads, queue, desired);
         }
         return newLeader == null ? null : new PlacementStep.Lead(newLeader);
+    }
+
+    /** Chooses among the missing replicas. If no mirror will remain, the first new one becomes the successor. */
+    private static PlacementStep.Add nextAddition(
+            PlannedLoads loads, QueuePlacement queue, NodeName leader, DesiredPlacement desired) {
+        NodeName finalLeader = desired.includes(leader) ? leader : desired.nodes().get(0);
+        if (queue.replica(finalLeader) == null) {
+            return new PlacementStep.Add(finalLeader, null);
+        }
+        List<NodeName> missing = desired.nodes().stream()
+                .filter(node -> queue.replica(node) == null)
+                .toList();
+        boolean keepsMirror = missing.size() < desired.nodes().size() - 1;
+        return keepsMirror
+                ? new PlacementStep.Add(missing.get(0), null)
+                : new PlacementStep.Add(
+                        MirrorOrder.of(loads, finalLeader, missing).get(0), finalLeader);
     }
 
     /** Returns a mirror that all nodes reach, and from which no other rule would move the leader again, or null. */
@@ -230,7 +245,7 @@ public final class PlacementPlanner {
         }
         List<NodeName> fixedNodes =
                 Stream.concat(nodes.stream(), awaitedNodes.stream()).toList();
-        nodes.addAll(ZoneAwareSelector.choose(loads, fixedNodes, preferred, feasibleCount - nodes.size()));
+        nodes.addAll(ZoneAwareSelector.choose(loads, leader, fixedNodes, preferred, feasibleCount - nodes.size()));
         List<NodeName> leavingNodes =
                 currentNodes.stream().filter(node -> !nodes.contains(node)).toList();
         return new DesiredPlacement(nodes, new LinkedHashSet<>(awaitedNodes), count, leavingNodes);

@@ -6,10 +6,12 @@ import io.leveret.node.cluster.metadata.ClusterCommand.ForceLeader;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
 import io.leveret.node.cluster.metadata.ClusterCommand.RemoveReplica;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import org.jspecify.annotations.Nullable;
 
 /** One step towards a queue's desired placement. */
 public sealed interface PlacementStep {
-    record Add(NodeName node) implements PlacementStep {
+    /** @param successorOf the leader from which the new mirror would take over, or null if an older mirror would */
+    record Add(NodeName node, @Nullable NodeName successorOf) implements PlacementStep {
         public AddReplica.Step toCommandStep(QueuePlacement queue) {
             return new AddReplica.Step(queue.incarnation(), node, queue.version());
         }

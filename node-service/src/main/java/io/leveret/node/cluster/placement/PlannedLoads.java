@@ -4,27 +4,22 @@ import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.ClusterNode;
 import io.leveret.node.cluster.metadata.QueuePlacement;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The number of leaders and replicas on each node, including the changes planned so far. Queues that are planned from
- * the same metadata snapshot therefore spread as if they were placed one after another. Not thread-safe.
+ * The number of leaders, replicas and successors on each node, including the changes planned so far. Queues that are
+ * planned from the same metadata snapshot therefore spread as if they were placed one after another. Not thread-safe.
  */
 public final class PlannedLoads {
-    /** Orders nodes by ascending replica count, with draining nodes last. */
-    private final Comparator<NodeName> byReplicaCount = Comparator.comparing(this::isDraining)
-            .thenComparingInt(this::replicaCount)
-            .thenComparing(Comparator.naturalOrder());
-
     private final ClusterImage image;
     private final Reachability reachability;
     private final List<NodeName> eligibleNodes;
     private final Map<NodeName, Integer> leaderDeltas = new HashMap<>();
     private final Map<NodeName, Integer> replicaDeltas = new HashMap<>();
+    private final Map<List<NodeName>, Integer> successorDeltas = new HashMap<>();
 
     public PlannedLoads(ClusterImage image) {
         this(image, Reachability.UNKNOWN);
@@ -80,13 +75,21 @@ public final class PlannedLoads {
         return image.load(node).replicas() + replicaDeltas.getOrDefault(node, 0);
     }
 
-    Comparator<NodeName> byReplicaCount() {
-        return byReplicaCount;
+    /** Returns how many of the queues led by {@code leader} have their oldest mirror on the other node. */
+    int successorCount(NodeName leader, NodeName mirror) {
+        return image.successorCount(leader, mirror) + successorDeltas.getOrDefault(List.of(leader, mirror), 0);
     }
 
-    /** Adds one replica to the load of each target node that does not hold the queue yet. */
+    /** Adds one replica to the load of each target node that does not hold the queue yet. The leader is first. */
     public void recordTarget(QueuePlacement queue, List<NodeName> target) {
         target.stream().filter(node -> queue.replica(node) == null).forEach(this::recordReplicaAdded);
+        if (target.size() > 1 && target.stream().skip(1).allMatch(node -> queue.replica(node) == null)) {
+            recordSuccessor(target.get(0), target.get(1));
+        }
+    }
+
+    void recordSuccessor(NodeName leader, NodeName mirror) {
+        successorDeltas.merge(List.of(leader, mirror), 1, Integer::sum);
     }
 
     void recordReplicaAdded(NodeName node) {

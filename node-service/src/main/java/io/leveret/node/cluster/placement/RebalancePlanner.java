@@ -8,11 +8,13 @@ import io.leveret.model.definition.MirroringPolicy;
 import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterCommand.Move;
+import io.leveret.node.cluster.metadata.ClusterCommand.SetSuccessor;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.cluster.metadata.ReplicaMove;
 import io.leveret.node.runtime.FaultIsolation;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,8 +26,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Plans a rebalance for preview or execution: replica moves first, then leader moves. Thread-safe. */
+/** Plans a rebalance for preview or execution: replica moves, then leader moves, then successors. Thread-safe. */
 public final class RebalancePlanner {
+    private static final long HASH_MULTIPLIER = 0x9E3779B97F4A7C15L;
+
     private final PolicyMatcherCache matchers = new PolicyMatcherCache();
     private final Supplier<Reachability> reachability;
 
@@ -60,11 +64,7 @@ public final class RebalancePlanner {
         PlannedLoads loads = new PlannedLoads(image, reachability.get());
         Function<QueuePlacement, @Nullable MirroringPolicy> policies =
                 placement -> matchers.mirroring(image.definitions(), placement.queue());
-        List<QueuePlacement> queues = image.placements().values().stream()
-                .filter(placement -> weights.applyAsLong(placement.queue()) > 0
-                        && FaultIsolation.runCatching(() -> matchers.mirroring(image.definitions(), placement.queue()))
-                                == null)
-                .toList();
+        List<QueuePlacement> queues = selectQueues(image, weights);
         List<ReplicaMove> replicaMoves = List.of();
         List<String> notes = new ArrayList<>();
         if (!loads.reachability().partitioned().isEmpty()) {
@@ -82,8 +82,44 @@ public final class RebalancePlanner {
             notes.add("Replicas move only when all nodes are upgraded, and the feature flag "
                     + Feature.REPLICA_PLACEMENT.flag() + " is enabled.");
         }
-        List<Move.Step> steps = LeaderBalancer.plan(loads, queues, policies, weights);
-        return new Plan(replicaMoves, steps, finalLeaders(image, queues, steps), notes);
+        List<Move.Step> steps = PairBalancer.amend(
+                LeaderBalancer.plan(loads, shuffled(queues), policies, weights), loads, queues, policies, weights);
+        Map<Long, NodeName> newLeaders = finalLeaders(image, queues, steps);
+        if (image.isEnabled(Feature.SUCCESSOR_BALANCE)) {
+            int count =
+                    SuccessorBalancer.plan(loads, queues, newLeaders, weights).size();
+            if (count > 0) {
+                notes.add("The order of the mirrors changes for " + count + (count == 1 ? " queue" : " queues")
+                        + ", so that a failover spreads the leaders evenly. That copies no messages.");
+            }
+        }
+        return new Plan(replicaMoves, steps, newLeaders, notes);
+    }
+
+    /** Plans the last phase of a rebalance, for which the replicas and leaders must be in place. */
+    List<SetSuccessor.Step> planSuccessors(ClusterImage image, ToLongFunction<QueueName> weights) {
+        return image.isEnabled(Feature.SUCCESSOR_BALANCE)
+                ? SuccessorBalancer.plan(
+                        new PlannedLoads(image, reachability.get()), selectQueues(image, weights), Map.of(), weights)
+                : List.of();
+    }
+
+    private List<QueuePlacement> selectQueues(ClusterImage image, ToLongFunction<QueueName> weights) {
+        return image.placements().values().stream()
+                .filter(placement -> weights.applyAsLong(placement.queue()) > 0
+                        && FaultIsolation.runCatching(() -> matchers.mirroring(image.definitions(), placement.queue()))
+                                == null)
+                .toList();
+    }
+
+    /**
+     * Returns the queues in a fixed but arbitrary order. If leaders moved in the same order as replicas, a node would
+     * give up every queue that it shares with a new node, and so have no successor there.
+     */
+    private static List<QueuePlacement> shuffled(List<QueuePlacement> queues) {
+        return queues.stream()
+                .sorted(Comparator.comparingLong(queue -> queue.incarnation() * HASH_MULTIPLIER))
+                .toList();
     }
 
     private static Map<Long, NodeName> finalLeaders(

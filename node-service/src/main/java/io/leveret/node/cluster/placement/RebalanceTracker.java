@@ -4,6 +4,7 @@ import io.leveret.model.NodeName;
 import io.leveret.model.control.RebalanceProgress;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.QueuePlacement;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,9 @@ public final class RebalanceTracker {
     final CompletableFuture<Boolean> completion = new CompletableFuture<>();
     final AtomicInteger replicasMoved = new AtomicInteger();
     volatile boolean isCancelled;
+    /** Whether the last steps have an unknown outcome, for example because the cluster lost its majority. */
+    volatile boolean isInterrupted;
+
 
     private final RebalancePlanner.Plan plan;
     private volatile Map<Long, NodeName> targetLeaders;
@@ -49,13 +53,17 @@ public final class RebalanceTracker {
         int moved = (int) targets.entrySet().stream()
                 .filter(entry -> hasTargetLeader(image, entry))
                 .count();
+        List<String> notes = new ArrayList<>(plan.notes());
+        if (isInterrupted) {
+            notes.add("The rebalance was interrupted, so a failover may not spread the leaders evenly. Run it again.");
+        }
         return new RebalanceProgress(
                 targets.size(),
                 moved,
                 isFinished,
                 plan.replicaMoves().size(),
                 replicasMoved.get(),
-                plan.notes(),
+                notes,
                 isCancelled);
     }
 

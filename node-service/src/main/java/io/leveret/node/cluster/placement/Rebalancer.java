@@ -3,6 +3,7 @@ package io.leveret.node.cluster.placement;
 import io.leveret.model.QueueName;
 import io.leveret.node.broker.definitions.PolicyMatcherCache;
 import io.leveret.node.cluster.metadata.ClusterCommand.LeaveTask;
+import io.leveret.node.cluster.metadata.ClusterCommand.SetSuccessor;
 import io.leveret.node.cluster.metadata.ClusterCommand.TakeTask;
 import io.leveret.node.cluster.metadata.ClusterImage;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,6 +38,9 @@ final class Rebalancer {
     private static final Logger LOG = LoggerFactory.getLogger(Rebalancer.class);
     /** Limits disk usage, because each move in progress keeps an extra copy of its queue. */
     static final int MAX_CONCURRENT_MOVES = 32;
+
+    /** Each changed placement is passed to all of the queue's replicas, while their live traffic waits. */
+    private static final int MAX_SUCCESSORS_PER_COMMAND = 100;
 
     private final MetadataStore store;
     private final SerialExecutor executor;
@@ -69,12 +74,36 @@ final class Rebalancer {
                 }
                 replicaPhase = plan.replicaMoves().isEmpty() ? null : new ReplicaPhase(plan, tracker, weights);
                 if (replicaPhase == null) {
-                    mover.move(plan.leaderMoves())
-                            .whenComplete((outcome, failure) -> tracker.completion.complete(true));
+                    finishAfter(mover.move(plan.leaderMoves()), tracker, weights);
                 }
             });
             return tracker;
         });
+    }
+
+    /** Spreads the successors once the leaders have moved, and then ends the rebalance. */
+    private void finishAfter(
+            CompletionStage<?> leaderMoves, RebalanceTracker tracker, ToLongFunction<QueueName> weights) {
+        leaderMoves
+                .thenCompose(ignored -> store.clusterUpToDate())
+                .thenCompose(image -> setSuccessors(planner.planSuccessors(image, weights)))
+                .whenComplete((ignored, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("rebalance: interrupted before its last step: {}", failure.toString());
+                        tracker.isInterrupted = true;
+                    }
+                    tracker.completion.complete(true);
+                });
+    }
+
+    private CompletionStage<?> setSuccessors(List<SetSuccessor.Step> steps) {
+        CompletionStage<?> last = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < steps.size(); from += MAX_SUCCESSORS_PER_COMMAND) {
+            SetSuccessor command = new SetSuccessor(
+                    List.copyOf(steps.subList(from, Math.min(steps.size(), from + MAX_SUCCESSORS_PER_COMMAND))));
+            last = last.thenCompose(ignored -> store.propose(command));
+        }
+        return last;
     }
 
     /** See {@link PlacementController#cancelRebalance}. Thread-safe. */
@@ -208,13 +237,12 @@ final class Rebalancer {
         }
 
         private void moveLeaders() {
-            store.clusterUpToDate()
-                    .thenCompose(image -> {
-                        RebalancePlanner.Plan leaderPlan = planner.plan(image, weights, false);
-                        tracker.onLeadersReplanned(image, leaderPlan.newLeaders());
-                        return mover.move(leaderPlan.leaderMoves());
-                    })
-                    .whenComplete((outcome, failure) -> tracker.completion.complete(true));
+            CompletionStage<?> moves = store.clusterUpToDate().thenCompose(image -> {
+                RebalancePlanner.Plan leaderPlan = planner.plan(image, weights, false);
+                tracker.onLeadersReplanned(image, leaderPlan.newLeaders());
+                return mover.move(leaderPlan.leaderMoves());
+            });
+            finishAfter(moves, tracker, weights);
         }
     }
 }

@@ -13,12 +13,14 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Plans the moves that spread the replicas of quorum queues and {@code ha-mode: exactly} queues evenly over the nodes.
+ * It prefers moves after which a queue's nodes share few other queues, so that every node has successors on all others.
  * No move reduces the number of zones that a queue spans. The plan includes pending moves that are waiting for
  * synchronisation. Deterministic. Not thread-safe.
  */
@@ -26,6 +28,9 @@ final class ReplicaBalancer {
     private final PlannedLoads loads;
     private final ToLongFunction<QueueName> weights;
     private final Map<NodeName, Long> replicaWeights = new HashMap<>();
+    /** The weight of the queues that two nodes both hold. A node's queues can only fail over to such nodes. */
+    private final Map<Set<NodeName>, Long> sharedWeights = new HashMap<>();
+
     private final List<ReplicaMove> moves = new ArrayList<>();
     private final List<PlannedQueue> queues = new ArrayList<>();
     private int immovableCount;
@@ -60,6 +65,7 @@ final class ReplicaBalancer {
                 continue;
             }
             placement.nodes().forEach(node -> replicaWeights.merge(node, weight(queue), Long::sum));
+            addSharedWeight(placement.nodes(), weight(queue));
             if (policy.mode() == HaMode.EXACTLY) {
                 if (planPendingMove(queue, policy)) {
                     movable.add(queue);
@@ -113,7 +119,8 @@ final class ReplicaBalancer {
     /** Plans the queue's best move, if any is worthwhile. Each replica moves at most once, so planning terminates. */
     private void planBestMove(PlannedQueue queue) {
         List<NodeName> nodes = queue.after.nodes();
-        long bestGap = LeaderBalancer.minLoadGap(weight(queue));
+        long minGap = LeaderBalancer.minLoadGap(weight(queue));
+        long bestGain = Long.MIN_VALUE;
         ReplicaMove bestMove = null;
         // Mirrors come first, because moving one is invisible to clients.
         for (NodeName from : nodes.stream()
@@ -124,14 +131,17 @@ final class ReplicaBalancer {
                     nodes.stream().filter(node -> !node.equals(from)).toList();
             for (NodeName to : loads.eligibleNodes()) {
                 long gap = replicaWeights.getOrDefault(from, 0L) - replicaWeights.getOrDefault(to, 0L);
-                if (gap > bestGap
+                if (gap > minGap
                         && !nodes.contains(to)
                         && queue.before.replica(to) == null
                         && !loads.isDraining(to)
                         && ZoneAwareSelector.countInSameZone(loads, to, others)
                                 <= ZoneAwareSelector.countInSameZone(loads, from, others)) {
-                    bestGap = gap;
-                    bestMove = new ReplicaMove(queue.before.incarnation(), from, to);
+                    long gain = gap + sharedWeight(from, others) - sharedWeight(to, others);
+                    if (gain > bestGain) {
+                        bestGain = gain;
+                        bestMove = new ReplicaMove(queue.before.incarnation(), from, to);
+                    }
                 }
             }
         }
@@ -149,6 +159,8 @@ final class ReplicaBalancer {
         replicas.removeIf(
                 replica -> replica.node().equals(from) || replica.node().equals(to));
         replicas.add(new Replica(to, 0, 0, true, true, false));
+        addSharedWeight(current.nodes(), -weight(queue));
+        addSharedWeight(replicas.stream().map(Replica::node).toList(), weight(queue));
         queue.after = new QueuePlacement(
                 current.queue(),
                 current.incarnation(),
@@ -159,6 +171,20 @@ final class ReplicaBalancer {
                 current.lossyEpoch(),
                 false,
                 replicas);
+    }
+
+    private long sharedWeight(NodeName node, List<NodeName> others) {
+        return others.stream()
+                .mapToLong(other -> sharedWeights.getOrDefault(Set.of(node, other), 0L))
+                .sum();
+    }
+
+    private void addSharedWeight(List<NodeName> nodes, long weight) {
+        for (int i = 0; i < nodes.size(); i++) {
+            for (NodeName other : nodes.subList(0, i)) {
+                sharedWeights.merge(Set.of(nodes.get(i), other), weight, Long::sum);
+            }
+        }
     }
 
     private long weight(PlannedQueue queue) {

@@ -196,6 +196,7 @@ class ClusterImageTest {
         all.add(new ClusterCommand.Evict(n("a"), 2, n("z")));
         all.add(new ClusterCommand.Release(List.of(new ClusterCommand.Release.Step(1, 2, 300, true))));
         all.add(new ClusterCommand.ForgetUnchanged(n("a"), -2));
+        all.add(new ClusterCommand.SetSuccessor(List.of(new ClusterCommand.SetSuccessor.Step(1, n("a"), 300))));
         all.add(new ClusterCommand.TakeOver(n("a"), 2));
         all.add(new ClusterCommand.DeleteChecked(300, 2, true));
         all.add(new ClusterCommand.DeclareAll(List.of(vhost("v"), vhost("w"))));

@@ -97,7 +97,9 @@ final class RandomCommands {
         long version = queue.version() - (random.nextInt(10) == 0 ? 1 : 0);
         ClusterNode known = image.node(node);
         Replica replica = queue.replica(node);
-        return switch (random.nextInt(11)) {
+        return switch (random.nextInt(12)) {
+            case 11 ->
+                new ClusterCommand.SetSuccessor(List.of(new ClusterCommand.SetSuccessor.Step(id, node, queue.epoch())));
             case 10 ->
                 new ClusterCommand.Release(
                         List.of(new ClusterCommand.Release.Step(id, queue.epoch(), version, random.nextBoolean())));

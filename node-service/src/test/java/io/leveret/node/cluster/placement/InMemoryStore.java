@@ -136,7 +136,7 @@ final class InMemoryStore implements MetadataStore {
 
     @Override
     public long boot() {
-        return 1;
+        return scene.boot("A");
     }
 
     @Override
