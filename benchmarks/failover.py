@@ -128,7 +128,11 @@ def freeze_raft_leader(cluster: Cluster) -> float:
         finally:
             os.kill(pid, signal.SIGCONT)
         time.sleep(1)
-    return load.longest_wait(start, time.monotonic())
+        end = time.monotonic()
+        # Ends the backoff after the eviction, which doubles with each freeze.
+        for queue in load.queues:
+            cluster.request("POST", f"queues/%2f/{queue}/actions", {"action": "sync"})
+    return load.longest_wait(start, end)
 
 
 def report_pause(scenario: str, cluster: Cluster, times: list[float]) -> None:
