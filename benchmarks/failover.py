@@ -35,6 +35,8 @@ BEFORE_SECONDS, FREEZE_SECONDS, AFTER_SECONDS = 1, 15, 4
 STAGGER_SECONDS = 1
 # Longer than the routing lease, and than the silence after which a node's queues fail over.
 SHORT_FREEZE_SECONDS = 2.5
+# Keeps freezes more than ten seconds apart, which is the rate limit of early elections.
+REST_SECONDS = 6
 CLIENTS, CLIENTS_AT_ONCE = 1000, 100
 FROZEN_MIRROR = "Pause: a mirror freezes"
 
@@ -115,6 +117,7 @@ def await_raft_leader(cluster: Cluster) -> int:
 
 def freeze_raft_leader(cluster: Cluster) -> float:
     """Both other nodes lead a busy queue. Returns the longest wait for a confirm, until a second after the freeze."""
+    time.sleep(REST_SECONDS)
     victim = await_raft_leader(cluster)
     pid = cluster.pid_of(victim)
     with running_load(cluster, [Route(leader=each, client=each) for each in range(3) if each != victim]) as load:
