@@ -45,20 +45,22 @@ class MosquittoBridgeIT {
         try (MqttClient hub = subscriber(cluster.mqttPort(1), id);
                 MqttClient state = new MqttClient(cluster.mqttPort(1), V5).connect("", true)) {
             state.subscribe("$SYS/broker/connection/" + id + "/state", 1);
-            // The second bridge resumes the session of the first.
+            // The second bridge resumes the session of the first, but has lost its packet ids. An equal QoS 2 message
+            // under an id that was never released would be a duplicate, so each round has its own topics.
             for (int round = 0; round < 2; round++) {
+                String prefix = id + "/" + round;
                 try (Mosquitto mosquitto = new Mosquitto(cluster.directory(), settings);
                         MqttClient edge = subscriber(mosquitto.port(), id)) {
                     assertThat(state.receive().text()).isEqualTo("1");
                     awaitBridge(hub, edge, id);
                     for (int retain : new int[] {0, RETAIN}) {
-                        assertForwarded(edge, hub, id + "/up", qos, retain);
-                        assertForwarded(hub, edge, id + "/down", qos, retain);
+                        assertForwarded(edge, hub, prefix + "/up", qos, retain);
+                        assertForwarded(hub, edge, prefix + "/down", qos, retain);
                     }
                     // Deletes the retained messages. An echo of an earlier message would arrive first.
-                    exchange(edge, hub, id + "/up", "", qos | RETAIN);
-                    exchange(hub, edge, id + "/down", "", qos | RETAIN);
-                    exchange(edge, hub, id + "/end", "end", qos);
+                    exchange(edge, hub, prefix + "/up", "", qos | RETAIN);
+                    exchange(hub, edge, prefix + "/down", "", qos | RETAIN);
+                    exchange(edge, hub, prefix + "/end", "end", qos);
                 }
                 assertThat(state.receive().text()).as("the will").isEqualTo("0");
             }

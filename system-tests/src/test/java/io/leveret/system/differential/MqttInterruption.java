@@ -126,6 +126,11 @@ final class MqttInterruption implements AutoCloseable {
             return steps.get(steps.size() - 1);
         }
 
+        /** Whether the next connection could overtake a request that is not resent, which the broker may then abandon. */
+        boolean dropsPendingRequest() {
+            return ending == Ending.DROP && (last() == Step.SEND_SUBSCRIBE || last() == Step.SEND_UNSUBSCRIBE);
+        }
+
         /** Also serves as the client id and the topic, so that all plans can share a broker. */
         String name() {
             return (exchange + "-qos" + qos + "-" + last() + "-" + ending + "-v" + level).toLowerCase(Locale.ROOT);
@@ -158,6 +163,9 @@ final class MqttInterruption implements AutoCloseable {
             perform(step);
         }
         end(plan.ending);
+        if (plan.dropsPendingRequest()) {
+            peer.receive(); // the will follows the connection's last packet
+        }
         // A broker may abandon a CONNECT whose connection has ended.
         resume(plan.exchange != Exchange.FIRST_CONNECT || plan.last() != Step.SEND_CONNECT);
         if (plan.exchange == Exchange.FIRST_CONNECT) {
@@ -180,6 +188,10 @@ final class MqttInterruption implements AutoCloseable {
     private void prepare() throws IOException {
         if (plan.exchange == Exchange.FIRST_CONNECT) {
             return;
+        }
+        if (plan.dropsPendingRequest()) {
+            device.withWill(topic + "/will", "will", 0);
+            peer.subscribe(topic + "/will", 0);
         }
         device.connect(topic, false, SESSION_EXPIRY.of(900)).subscribe(markerTopic, 1);
         switch (plan.exchange) {

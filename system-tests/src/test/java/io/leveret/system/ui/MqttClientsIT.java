@@ -117,7 +117,6 @@ class MqttClientsIT {
                         certificates.in("$/server.pem"),
                         "LEVERET_TLS_KEY",
                         certificates.in("$/server.key"))));
-        cluster.policy("ha", "^mqtt-subscription-", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
         new MqttClient(cluster.mqttPort(1), MqttClient.V5)
                 .connect("first", true)
                 .disconnect();
@@ -225,7 +224,7 @@ class MqttClientsIT {
             awaitObserved(messageEvent("out/" + topic, payload, qos, false));
             assertThat(observer.publish("in/" + topic, payload, qos)).isZero();
             awaitEvents(application.clean, List.of(messageEvent("in/" + topic, payload, qos, false)));
-            awaitEvents(application.persistent, List.of(messageEvent("in/" + topic, payload, Math.min(1, qos), false)));
+            awaitEvents(application.persistent, List.of(messageEvent("in/" + topic, payload, qos, false)));
         }
     }
 
