@@ -1,5 +1,6 @@
 package io.leveret.node.clients;
 
+import io.leveret.node.broker.queue.core.DeliveryMemory;
 import io.leveret.node.runtime.DirectMemory;
 import io.leveret.node.runtime.SerialExecutor;
 import io.netty.buffer.ByteBuf;
@@ -49,6 +50,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
     private final ReadingGate gate;
     private final Runnable flushTask = this::flush;
     private final SendBacklog backlog;
+    private final SendSpool spool;
 
     @Nullable
     private ByteBuf buffer;
@@ -106,6 +108,7 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
         this.onWritable = onWritable;
         this.closeConnection = closeConnection;
         this.gate = gate;
+        this.spool = spool;
         this.backlog = new SendBacklog(new BacklogOwner(), executor, spool);
         socket.config().setWriteBufferWaterMark(DEFAULT_WATER_MARKS);
         this.monitor = new SlowClientMonitor(
@@ -161,6 +164,10 @@ public final class SendBuffer implements SlowClientMonitor.OutputCounters {
             buffer.release();
             buffer = null;
         }
+    }
+
+    DeliveryMemory memory() {
+        return spool.memory();
     }
 
     long sentBytes() {

@@ -73,8 +73,10 @@ final class DeliveryManager implements RetainedSender.Host {
         }
 
         @Override
-        public void onDeliveryDue(@Nullable MessageId id) {
+        public void onDeliveryDue(@Nullable MessageId id, Message message) {
             if (sharedKey == null && retained.onDeliveryDue(qos, id)) {
+                updateHold();
+            } else if (qos > 0 && !writer.tryReserve(message, subscriptions.hasQos2())) {
                 updateHold();
             }
         }
@@ -85,12 +87,14 @@ final class DeliveryManager implements RetainedSender.Host {
                 if (!isNoAck) {
                     consumers.settle(tag, false, Settlement.ACK);
                 }
+                writer.trimMemory();
                 return;
             }
             List<TopicSubscription> matches = sharedKey == null
                     ? subscriptions.match(message.routingKey(), qos)
                     : List.of(requireNonNull(subscriptions.get(sharedKey)));
             writer.writeLive(source, isNoAck ? PublishWriter.NO_TAG : tag, id, isRedelivered, message, matches);
+            writer.trimMemory();
             if (backlog != null) {
                 backlog.onSent(message.body().length);
             }

@@ -464,6 +464,11 @@ final class OutboundWindow {
         return usedSlots + queued.size();
     }
 
+    /** Returns the size of the messages that wait for the session's store, or for an earlier one that does. */
+    long unsentBytes() {
+        return unsentBytes;
+    }
+
     /** Whether a further message would only wait in memory. */
     boolean isBlocked() {
         return !queued.isEmpty() || unsentBytes >= MAX_UNSENT_BYTES;

@@ -4,11 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
+import io.leveret.node.broker.message.PublishQosHeader;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.clients.ClientLogin;
+import io.leveret.node.clients.UnsentMemory;
 import io.leveret.node.clients.channel.ChannelConsumers;
 import io.leveret.node.mqtt.OutboundDelivery.Reference;
 import io.leveret.node.mqtt.OutboundDelivery.Source;
@@ -37,6 +39,8 @@ final class PublishWriter implements OutboundWindow.Host {
     private static final Logger LOG = LoggerFactory.getLogger(PublishWriter.class);
     private static final int DUP_FLAG = 8;
     private static final int RETAIN_FLAG = 1;
+    /** Smaller messages wait without a reservation, because the prefetch limits their number. */
+    private static final int MAX_UNRESERVED_BYTES = 4 << 10;
 
     private final SessionContext session;
     private final ChannelConsumers consumers;
@@ -47,6 +51,7 @@ final class PublishWriter implements OutboundWindow.Host {
     /** Created on first use, because most devices receive nothing. */
     private @Nullable OutboundWindow window;
 
+    private @Nullable UnsentMemory memory;
     private @Nullable SessionQueueClient queueClient;
     private @Nullable QueueHandle queue;
     private boolean isResumed;
@@ -100,7 +105,34 @@ final class PublishWriter implements OutboundWindow.Host {
 
     /** Whether a consumer with this QoS must be held, because its next message would have to wait. */
     boolean isBlocked(int queueQos) {
+        if (queueQos > 0 && memory != null && memory.isWaiting()) {
+            return true;
+        }
         return window != null && (queueQos == 0 ? window.hasPendingRetained() : window.isBlocked());
+    }
+
+    /**
+     * Reserves memory for a queue's next message if that may have to wait for the session's store. If there is none, it
+     * returns false, and the writer {@link #isBlocked}. Otherwise {@link #trimMemory} must follow the write.
+     */
+    boolean tryReserve(Message message, boolean hasQos2Subscription) {
+        if (message.memoryBytes() <= MAX_UNRESERVED_BYTES) {
+            return true;
+        }
+        boolean mayWait = (window != null && window.unsentBytes() > 0)
+                || (hasQos2Subscription && session.options().isPersistent() && PublishQosHeader.mayBePresent(message));
+        if (!mayWait && (memory == null || !memory.isExpecting())) {
+            return true;
+        }
+        memory = memory == null ? new UnsentMemory(session.connection(), onProgress) : memory;
+        return memory.tryReserve(message.memoryBytes());
+    }
+
+    /** Releases the memory of the messages that no longer wait for the session's store. */
+    void trimMemory() {
+        if (memory != null) {
+            memory.trim(window == null ? 0 : window.unsentBytes());
+        }
     }
 
     /** Whether retained messages with QoS 1 or 2 must wait for the acks of earlier ones. */
@@ -294,6 +326,7 @@ final class PublishWriter implements OutboundWindow.Host {
     private void runStep(Runnable step) {
         if (!isClosed) {
             step.run();
+            trimMemory();
             onProgress.run();
         }
     }
@@ -327,6 +360,9 @@ final class PublishWriter implements OutboundWindow.Host {
             isClosed = true;
             if (window != null) {
                 window.close();
+            }
+            if (memory != null) {
+                memory.close();
             }
             if (queueClient != null) {
                 queueClient.close();

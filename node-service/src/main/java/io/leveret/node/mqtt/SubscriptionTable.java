@@ -12,10 +12,12 @@ final class SubscriptionTable {
     private final NavigableMap<String, TopicSubscription> byKey = new TreeMap<>();
     private boolean needsMatching;
     private boolean hasNoLocal;
+    private boolean hasQos2;
 
     void put(TopicSubscription subscription) {
         byKey.put(subscription.key(), subscription);
         needsMatching |= subscription.hasOptions() || subscription.qos() == 2;
+        hasQos2 |= subscription.qos() == 2;
         hasNoLocal |= subscription.isNoLocal();
     }
 
@@ -30,6 +32,11 @@ final class SubscriptionTable {
 
     int size() {
         return byKey.size();
+    }
+
+    /** Whether the connection has had a subscription with QoS 2. */
+    boolean hasQos2() {
+        return hasQos2;
     }
 
     boolean hasNoLocal() {

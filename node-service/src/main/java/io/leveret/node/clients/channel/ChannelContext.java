@@ -56,7 +56,7 @@ public interface ChannelContext {
          * Called at least once before each delivery, so that the writer can {@linkplain ChannelConsumers#setHeld hold}
          * the consumer before it.
          */
-        default void onDeliveryDue(@Nullable MessageId id) {}
+        default void onDeliveryDue(@Nullable MessageId id, Message message) {}
 
         /** Whether the deliveries that are on their way when the channel closes must not count as delivered. */
         default boolean needsExactRedeliveredFlag() {

@@ -143,7 +143,7 @@ final class ConsumerSession extends DeliverySession {
             return;
         } else if (isReturning && subscription != null) {
             subscription.returnUndelivered(number);
-        } else if (!isActive || subscription == null || checkHeld(id)) {
+        } else if (!isActive || subscription == null || checkHeld(id, message)) {
             buffered.add(new BufferedDelivery(number, id, message, isRedelivered));
             returnExcess();
         } else if (isCancelled) {
@@ -187,9 +187,9 @@ final class ConsumerSession extends DeliverySession {
     }
 
     /** Offers the writer to hold the consumer before a delivery, and returns whether it is held. */
-    private boolean checkHeld(@Nullable MessageId id) {
+    private boolean checkHeld(@Nullable MessageId id, Message message) {
         if (!isHeld && !isCancelled) {
-            writer.onDeliveryDue(id);
+            writer.onDeliveryDue(id, message);
         }
         return isHeld;
     }
@@ -198,7 +198,7 @@ final class ConsumerSession extends DeliverySession {
         if (!isActive || isHeld) {
             return;
         }
-        while (!buffered.isEmpty() && !checkHeld(buffered.element().id)) {
+        while (!buffered.isEmpty() && !checkHeld(buffered.element().id, buffered.element().message)) {
             BufferedDelivery delivery = buffered.remove();
             deliver(delivery.number, delivery.id, delivery.message, delivery.isRedelivered);
         }

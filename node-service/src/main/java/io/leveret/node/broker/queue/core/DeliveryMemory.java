@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     lane grants, and connections move their backlogs to disk.
  * </ul>
  *
+ * <p>A further lane of that size is for the deliveries that connections may write only later, as with MQTT's QoS 2.
+ *
  * <p>Thread-safe. Callbacks may run on any thread and hold this object's lock, so they must not block. Each lane may
  * exceed its quota by at most one message.
  */
@@ -36,6 +38,7 @@ public final class DeliveryMemory {
     private final Lane small = new Lane();
     private final Lane medium = new Lane();
     private final Lane large = new Lane();
+    private final Lane unsent = new Lane();
     private final List<Runnable> backlogWaiters = new ArrayList<>();
 
     private long backlogBytes;
@@ -58,8 +61,16 @@ public final class DeliveryMemory {
 
     /** Requests memory for one message. If {@link Reservation#hadToWait}, the callback runs once it is granted. */
     public synchronized Reservation reserve(long bytes, Runnable onGranted) {
-        Reservation reservation = new Reservation(laneOf(bytes), bytes, onGranted);
-        Lane lane = reservation.lane;
+        return reserve(laneOf(bytes), bytes, onGranted);
+    }
+
+    /** Like {@link #reserve}, for a message that its subscriber has received, and may write only later. */
+    public synchronized Reservation reserveUnsent(long bytes, Runnable onGranted) {
+        return reserve(unsent, bytes, onGranted);
+    }
+
+    private Reservation reserve(Lane lane, long bytes, Runnable onGranted) {
+        Reservation reservation = new Reservation(lane, bytes, onGranted);
         if (!lane.hasWaiters && mayGrant(lane)) {
             reservation.setBytes(bytes);
         } else {
@@ -118,7 +129,7 @@ public final class DeliveryMemory {
     }
 
     private boolean mayGrant(Lane lane) {
-        return lane.bytes < quota() && (lane == small || !isBacklogFull);
+        return lane.bytes < quota() && (lane == small || lane == unsent || !isBacklogFull);
     }
 
     /** Returns the bytes available for read-ahead. Half of each quota is kept for small batches. */
@@ -145,6 +156,7 @@ public final class DeliveryMemory {
             grantWaiters(small);
             grantWaiters(medium);
             grantWaiters(large);
+            grantWaiters(unsent);
         }
     }
 
