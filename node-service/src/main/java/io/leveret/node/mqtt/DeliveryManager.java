@@ -212,7 +212,7 @@ final class DeliveryManager implements RetainedSender.Host {
         isPaused = paused;
         if (!paused && !isStarted && session.isOpen()) {
             isStarted = true;
-            writer.start(!active.isEmpty());
+            writer.start(!active.isEmpty(), subscriptions.hasQos2());
         }
         advance();
     }

@@ -18,6 +18,8 @@ final class OutboundRecord {
     static final String PREFIX = "o";
     /** The key of the vhost's history in which the session's QoS 2 ids were allocated. */
     static final String HISTORY_KEY = PREFIX + "-history";
+    /** The history of a session whose queue and subscriptions have come without its records, as by an import. */
+    static final long UNKNOWN_HISTORY = -1;
     /** The size of the largest message, with its properties, that a record may contain. */
     static final int MAX_COPY_BYTES = 1 << 20;
 

@@ -285,7 +285,7 @@ final class OutboundWindow {
     }
 
     private int allocateQos2Id() {
-        if (settings.isDurable && storedHistory != settings.history && !sweep()) {
+        if (storedHistory != settings.history && !sweep()) {
             return 0;
         }
         int id = ids.nextQos2();

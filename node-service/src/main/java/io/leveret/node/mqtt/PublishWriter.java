@@ -6,6 +6,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.PublishQosHeader;
 import io.leveret.node.broker.mqtt.RetainedPage;
+import io.leveret.node.broker.mqtt.SessionLifetime.Status;
 import io.leveret.node.broker.mqtt.TopicMapping;
 import io.leveret.node.broker.queue.QueueHandle;
 import io.leveret.node.broker.queue.Subscription.Settlement;
@@ -72,8 +73,14 @@ final class PublishWriter implements OutboundWindow.Host {
     }
 
     /** Resends what earlier connections have stored. Called once after the CONNACK, before any other write. */
-    void start(boolean hasQueues) {
+    void start(boolean hasQueues, boolean hasQos2Subscription) {
         Map<String, byte[]> records = session.ownership().state().takeRestored(OutboundRecord.PREFIX);
+        if (hasQos2Subscription && session.ownership().lifetime().previous().status() != Status.RESUMABLE) {
+            // The session is present without its records, so the client may hold any packet id.
+            byte[] history = OutboundRecord.encodeHistory(OutboundRecord.UNKNOWN_HISTORY);
+            records = Map.of(OutboundRecord.HISTORY_KEY, history);
+            store(OutboundRecord.HISTORY_KEY, history, null);
+        }
         isResumed = hasQueues || !records.isEmpty();
         if (!records.isEmpty()) {
             // In a replicated vhost ids never repeat, and each cluster has its own incarnation of the queue.

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.leveret.testing.MqttClient;
+import io.leveret.testing.MqttInbox;
 import io.leveret.testing.MqttPacket;
 import io.leveret.testing.MqttPacket.Type;
 import java.io.IOException;
@@ -249,6 +250,55 @@ class SessionDeliveriesTest extends MqttFixture {
         MqttClient second = resume(V5);
         assertThat(second.expect(Type.PUBREL).id()).isEqualTo(id);
         assertThat(second.receive().text()).isEqualTo("other");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 600})
+    void importedSessionLosesNoMessageToIdThatItsClientHolds(int expiry) throws Exception {
+        MqttInbox inbox = new MqttInbox();
+        List<String> received = new ArrayList<>();
+        MqttClient elsewhere = persistent("elsewhere", 600);
+        elsewhere.subscribe("t", 2);
+        client("p").publish("t", "unreleased", 2);
+        inbox.awaitPacket(elsewhere, packet -> received.add(packet.text()));
+
+        amqp().queueDeclare(QUEUE, true, false, false, Map.of());
+        amqp().queueBind(QUEUE, "amq.topic", "t", Map.of("x-mqtt-subscription-qos", 2));
+        if (expiry > 0) {
+            persistent("c", expiry).disconnect();
+        }
+        MqttClient client = persistent("c", expiry);
+        client("p").publish("t", "first", 2);
+        client("p").publish("t", "second", 2);
+        while (!received.contains("second")) {
+            inbox.awaitPacket(client, packet -> received.add(packet.text()));
+        }
+        assertThat(received).containsExactly("unreleased", "first", "second");
+    }
+
+    @Test
+    void messagesThatNeedReservationsArriveOnceInOrder() throws Exception {
+        List<MqttClient> subscribers = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            subscribers.add(persistent("s" + i, 600));
+            subscribers.get(i).subscribe("t", 2);
+        }
+        List<Integer> sizes = List.of(6 << 20, 10, 5_000, 6_000, 300_000, 20, 7 << 20, 7_000, 30);
+        MqttClient publisher = client("p");
+        for (int i = 0; i < sizes.size(); i++) {
+            publisher.publish("t", "x".repeat(sizes.get(i)), i % 3 == 2 ? 1 : 2);
+        }
+        for (MqttClient subscriber : subscribers) {
+            MqttInbox inbox = new MqttInbox();
+            List<Integer> received = new ArrayList<>();
+            while (received.size() < sizes.size()) {
+                inbox.awaitPacket(subscriber, packet -> {
+                    assertThat(packet.isDuplicate()).isFalse();
+                    received.add(packet.payload().length);
+                });
+            }
+            assertThat(received).isEqualTo(sizes);
+        }
     }
 
     @Test

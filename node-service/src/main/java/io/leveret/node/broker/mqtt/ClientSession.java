@@ -21,8 +21,8 @@ public interface ClientSession {
     SessionLifetime lifetime();
 
     /**
-     * Returns a number that changes when {@link #state} may have lost durable updates, through {@code force_boot} or a
-     * passive cluster's promotion. It is 0 at first.
+     * Returns a number that changes when {@link #state} may have lost durable updates, through {@code force_boot}, a
+     * lossy promotion, or that of a passive cluster. It is 0 at first, and never negative.
      */
     default long history() {
         return 0;

@@ -234,7 +234,8 @@ final class LocalSessions {
 
         @Override
         public long history() {
-            return EpochRanges.base(context.store().cluster(), vhost);
+            long base = EpochRanges.base(context.store().cluster(), vhost);
+            return origin == null ? base : Math.max(base, origin.lossyEpoch());
         }
 
         @Override

@@ -264,6 +264,23 @@ class MqttStoreClusterTest {
     }
 
     @Test
+    void onlyLossyPromotionChangesTheHistory() throws IOException {
+        start(NEVER);
+        cluster.kill("a");
+        assertThat(new Client("b", "first").opened().session.history()).isZero();
+
+        cluster.kill("b");
+        cluster.kill("c");
+        cluster.start("a");
+        for (String queue : List.of(SESSIONS, RETAINED)) {
+            cluster.metadata.apply(
+                    new ClusterCommand.ForceLeader(cluster.placement(queue).incarnation()));
+        }
+        cluster.start("b");
+        assertThat(new Client("a", "second").opened().session.history()).isPositive();
+    }
+
+    @Test
     void takeoverPublishesTheWillBeforeItCompletes() throws IOException {
         start(NEVER);
         for (int round = 0; round < 12; round++) {
