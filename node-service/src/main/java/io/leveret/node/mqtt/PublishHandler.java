@@ -80,7 +80,7 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
         int packetId = qos == 0 ? 0 : header.packetId();
         session.options().checkPublishQos(qos);
         String key = resolveRoutingKey(header);
-        PublishProgress progress = qos == 2 ? receipts().begin(packetId, key, packet.payload()) : null;
+        PublishProgress progress = qos == 2 ? receipts().begin(packetId, key, packet.payload(), flags.isDup()) : null;
         boolean isDuplicate = (qos == 2 && unreleased.get(packetId)) || (progress != null && progress.isDuplicate());
         boolean isFull = results.isFull() || (qos == 2 && receipts().isFull());
         blocker.onPublishStarted();
@@ -128,13 +128,12 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
             pending |= RETAINED;
         }
         results.add(pending, progress != null);
+        CompletionStage<Boolean> stored = flags.isRetain() ? retain(routed.message(), progress) : null;
+        RoutedMessage owed = progress == null ? routed : progress.addDestinations(routed);
         if (progress != null) {
             receipts().add(packetId, progress);
         }
-        CompletionStage<Boolean> stored = flags.isRetain() ? retain(routed.message(), progress) : null;
-        publisher.dispatch(
-                new ChannelPublisher.IncomingPublish(routed.message(), false, true, stored),
-                progress == null ? routed : progress.addDestinations(routed));
+        publisher.dispatch(new ChannelPublisher.IncomingPublish(routed.message(), false, true, stored), owed);
     }
 
     /** Returns null if an earlier attempt has retained the message. */

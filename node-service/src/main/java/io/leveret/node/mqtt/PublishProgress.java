@@ -21,7 +21,11 @@ import org.jspecify.annotations.Nullable;
 final class PublishProgress {
     static final String RETAINED = QueueKind.MQTT_RETAINED_NAME;
 
+    /** Spreads a history's high and low halves, which both are small counters, over the hash. */
+    private static final long HASH_MULTIPLIER = 0x9e3779b97f4a7c15L;
+
     private final int fingerprint;
+    private final int history;
     /** The destinations that an earlier attempt has left, or null if there was none. */
     private final @Nullable Set<Integer> owed;
 
@@ -30,15 +34,22 @@ final class PublishProgress {
     private int savedCount;
     private boolean hasResult;
 
-    /** @param stored the session's receipt for the packet id, which counts only if it is for the same message */
-    PublishProgress(String routingKey, byte[] payload, @Nullable Receipt stored) {
+    /**
+     * @param history see {@link io.leveret.node.broker.mqtt.ClientSession#history}
+     * @param stored the session's receipt for the packet id, which counts only if it is for the same message
+     */
+    PublishProgress(String routingKey, byte[] payload, boolean isDup, long history, @Nullable Receipt stored) {
         CRC32C checksum = new CRC32C();
         checksum.update(routingKey.getBytes(UTF_8));
         checksum.update(0);
         checksum.update(payload);
         fingerprint = (int) checksum.getValue();
+        this.history = (int) ((history * HASH_MULTIPLIER) >>> Integer.SIZE);
         // A device that restarts without its state reuses the ids that it has never released.
-        owed = stored != null && stored.fingerprint() == fingerprint ? stored.owed() : null;
+        // Some clients resend without the DUP flag, so that is required only if a release may have been lost.
+        owed = stored != null && stored.fingerprint() == fingerprint && (isDup || stored.history() == this.history)
+                ? stored.owed()
+                : null;
     }
 
     /** Whether an earlier attempt has reached all destinations. */
@@ -66,6 +77,10 @@ final class PublishProgress {
         return isOwed;
     }
 
+    int destinationCount() {
+        return destinations.size();
+    }
+
     void onConfirmedBy(String destination) {
         confirmed.add(destination);
     }
@@ -81,7 +96,7 @@ final class PublishProgress {
     }
 
     Receipt completeReceipt() {
-        return new Receipt(fingerprint, Set.of());
+        return new Receipt(fingerprint, history, Set.of());
     }
 
     /** Returns the receipt for the confirms so far, or null if no destination has the message. */
@@ -93,8 +108,9 @@ final class PublishProgress {
         }
         Set<String> remaining = new HashSet<>(destinations);
         confirmed.forEach(remaining::remove);
-        return new Receipt(
-                fingerprint, remaining.stream().map(PublishProgress::checksumOf).collect(Collectors.toSet()));
+        Set<Integer> checksums =
+                remaining.stream().map(PublishProgress::checksumOf).collect(Collectors.toSet());
+        return new Receipt(fingerprint, history, checksums);
     }
 
     private static int checksumOf(String name) {

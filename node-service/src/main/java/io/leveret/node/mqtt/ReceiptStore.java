@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps a session's {@link Receipt}s by packet id, in blocks of 256 ids with one entry of the session's state each. See
- * docs/internals/formats.md, "MQTT". Owned by the connection's executor. Holds only the encoded blocks: at most 7 bytes
+ * docs/internals/formats.md, "MQTT". Owned by the connection's executor. Holds only the encoded blocks: at most 11 bytes
  * per id, and 4 for each of {@link #MAX_OWED} destinations.
  */
 final class ReceiptStore {
@@ -24,7 +24,7 @@ final class ReceiptStore {
     private static final String PREFIX = "i";
     private static final byte VERSION = 1;
     private static final byte[] EMPTY_BLOCK = {VERSION};
-    private static final int COUNT_OFFSET = 1 + Integer.BYTES;
+    private static final int COUNT_OFFSET = 1 + 2 * Integer.BYTES;
     private static final int HEAD_BYTES = COUNT_OFFSET + Character.BYTES;
 
     private final SessionState state;
@@ -36,9 +36,10 @@ final class ReceiptStore {
      * A QoS 2 publish that has been routed, and not yet released.
      *
      * @param fingerprint a checksum of its routing key and payload
+     * @param history a hash of the session's history when it was stored
      * @param owed the name checksums of the destinations that have not confirmed it
      */
-    record Receipt(int fingerprint, Set<Integer> owed) {}
+    record Receipt(int fingerprint, int history, Set<Integer> owed) {}
 
     private record Write(CompletableFuture<Void> result, Consumer<Boolean> onDone) {}
 
@@ -62,11 +63,12 @@ final class ReceiptStore {
         }
         ByteBuffer in = ByteBuffer.wrap(block).position(offset + 1);
         int fingerprint = in.getInt();
+        int history = in.getInt();
         Set<Integer> owed = new HashSet<>();
         for (int count = in.getChar(); count > 0; count--) {
             owed.add(in.getInt());
         }
-        return new Receipt(fingerprint, owed);
+        return new Receipt(fingerprint, history, owed);
     }
 
     /**
@@ -147,7 +149,8 @@ final class ReceiptStore {
         }
         int count = receipt.owed().size();
         ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + Integer.BYTES * count);
-        out.put((byte) packetId).putInt(receipt.fingerprint()).putChar((char) count);
+        out.put((byte) packetId).putInt(receipt.fingerprint());
+        out.putInt(receipt.history()).putChar((char) count);
         receipt.owed().forEach(out::putInt);
         return out.array();
     }

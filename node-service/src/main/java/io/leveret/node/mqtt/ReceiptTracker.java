@@ -19,12 +19,15 @@ import org.slf4j.LoggerFactory;
 final class ReceiptTracker {
     private static final Logger LOG = LoggerFactory.getLogger(ReceiptTracker.class);
     private static final int MAX_PENDING = 4096;
+    /** A publish keeps the names of all its queues for as long as one of them is stalled. */
+    private static final int MAX_DESTINATIONS = 1 << 16;
 
     private final SessionContext session;
     private final SessionState state;
     private final ReceiptStore store;
     private final Runnable onWritten;
     private final Map<Integer, PublishProgress> pending = new HashMap<>();
+    private int destinationCount;
     private boolean hasLoggedFailure;
 
     /** @param onWritten runs after the callback of each write */
@@ -37,14 +40,24 @@ final class ReceiptTracker {
 
     /** Looks up what earlier connections have done with a publish. Returns null if there is nothing to know or store. */
     @Nullable
-    PublishProgress begin(int packetId, String routingKey, byte[] payload) {
+    PublishProgress begin(int packetId, String routingKey, byte[] payload, boolean isDup) {
         Receipt stored = store.find(packetId);
-        return stored != null || state.isDurable() ? new PublishProgress(routingKey, payload, stored) : null;
+        long history = session.ownership().history();
+        return stored != null || state.isDurable()
+                ? new PublishProgress(routingKey, payload, isDup, history, stored)
+                : null;
     }
 
-    /** Tracks a publish that is being routed, until it is confirmed, or its refusal is due. */
+    /** Tracks a publish that has all its destinations, until it is confirmed, or its refusal is due. */
     void add(int packetId, PublishProgress progress) {
         pending.put(packetId, progress);
+        destinationCount += progress.destinationCount();
+    }
+
+    private @Nullable PublishProgress remove(int packetId) {
+        PublishProgress progress = pending.remove(packetId);
+        destinationCount -= progress == null ? 0 : progress.destinationCount();
+        return progress;
     }
 
     boolean isPending(int packetId) {
@@ -69,7 +82,7 @@ final class ReceiptTracker {
 
     /** Stores the id. {@code onDone} also runs if that fails, because only a PUBREC can then prevent a resend. */
     void onConfirmed(int packetId, Runnable onDone) {
-        write(packetId, requireNonNull(pending.remove(packetId)).completeReceipt(), ignored -> onDone.run());
+        write(packetId, requireNonNull(remove(packetId)).completeReceipt(), ignored -> onDone.run());
     }
 
     /** @param isResent false if the client will be notified of the refusal, which frees the id */
@@ -77,14 +90,14 @@ final class ReceiptTracker {
         PublishProgress progress = requireNonNull(pending.get(packetId));
         progress.onResult();
         if (isResent) {
-            pending.remove(packetId);
+            remove(packetId);
         }
         write(packetId, isResent ? progress.save() : null, ignored -> onDone.run());
     }
 
     /** Called when a refusal is due. If the connection has closed since {@link #onRefused}, the client resends after all. */
     void onRefusalDue(int packetId, boolean isResent) {
-        PublishProgress progress = pending.remove(packetId);
+        PublishProgress progress = remove(packetId);
         if (progress != null && isResent) {
             write(packetId, progress.save(), ignored -> {});
         }
@@ -118,6 +131,6 @@ final class ReceiptTracker {
     }
 
     boolean isFull() {
-        return pending.size() + store.pendingCount() >= MAX_PENDING;
+        return pending.size() + store.pendingCount() >= MAX_PENDING || destinationCount >= MAX_DESTINATIONS;
     }
 }

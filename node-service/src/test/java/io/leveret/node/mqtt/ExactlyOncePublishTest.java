@@ -140,6 +140,22 @@ class ExactlyOncePublishTest extends MqttFixture {
     }
 
     @Test
+    void completesMoreCopiesThanMayBePending() throws Exception {
+        int count = 2_000;
+        for (int i = 0; i < 40; i++) {
+            bind("copy" + i, Map.of());
+        }
+        MqttClient client = resume(V5);
+        for (int id = 1; id <= count; id++) {
+            send(client, id, "", 0);
+        }
+        for (int id = 1; id <= count; id++) {
+            assertThat(client.expect(Type.PUBREC).id()).isEqualTo(id);
+        }
+        assertThat(amqp.messageCount("copy0")).isEqualTo(count);
+    }
+
+    @Test
     void completesMoreExchangesThanMayBePending() throws Exception {
         int count = 10_000;
         MqttClient client = resume(V5);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class ReceiptStoreTest {
-    private static final Receipt COMPLETE = new Receipt(7, Set.of());
+    private static final Receipt COMPLETE = new Receipt(7, 0, Set.of());
 
     private final MemoryState state = new MemoryState();
     private final ReceiptStore store = new ReceiptStore(state);
@@ -49,7 +49,7 @@ class ReceiptStoreTest {
 
     @Test
     void keepsStoredFormat() {
-        PublishProgress progress = new PublishProgress("t", "m".getBytes(UTF_8), null);
+        PublishProgress progress = new PublishProgress("t", "m".getBytes(UTF_8), false, 1, null);
         progress.addDestination("first");
         progress.addDestination("123456789");
         progress.onConfirmedBy("first");
@@ -57,7 +57,20 @@ class ReceiptStoreTest {
         store.update(0xabff, COMPLETE, results::add);
 
         assertThat(HexFormat.of().formatHex(state.entries.get("iab")))
-                .isEqualTo("01" + "01" + "76d7de96" + "0001" + "e3069283" + "ff" + "00000007" + "0000");
+                .isEqualTo("01" + "0176d7de96" + "9e3779b9" + "0001e3069283" + "ff00000007" + "00000000" + "0000");
+    }
+
+    @Test
+    void receiptWhoseReleaseMayBeLostCountsOnlyForMarkedResend() {
+        byte[] payload = "m".getBytes(UTF_8);
+        store.update(1, new PublishProgress("t", payload, false, 0, null).completeReceipt(), results::add);
+        Receipt stored = new ReceiptStore(state).find(1);
+        long promoted = 1L << 32;
+
+        assertThat(new PublishProgress("t", payload, false, 0, stored)).matches(PublishProgress::isDuplicate);
+        assertThat(new PublishProgress("t", payload, true, promoted, stored)).matches(PublishProgress::isDuplicate);
+        assertThat(new PublishProgress("t", payload, false, promoted, stored).isDuplicate())
+                .isFalse();
     }
 
     @Test
@@ -76,7 +89,7 @@ class ReceiptStoreTest {
     }
 
     private static Receipt receiptOf(int id) {
-        return new Receipt(-id, id % 100 == 0 ? Set.of(id, -1) : Set.of());
+        return new Receipt(-id, id, id % 100 == 0 ? Set.of(id, -1) : Set.of());
     }
 
     @Test
@@ -96,12 +109,12 @@ class ReceiptStoreTest {
     @Test
     void limitsOwedDestinationsAcrossConnections() {
         Set<Integer> owed = IntStream.range(0, ReceiptStore.MAX_OWED).boxed().collect(Collectors.toSet());
-        store.update(1, new Receipt(7, owed), results::add);
+        store.update(1, new Receipt(7, 0, owed), results::add);
         ReceiptStore restored = new ReceiptStore(state);
-        restored.update(2, new Receipt(7, Set.of(1)), results::add);
+        restored.update(2, new Receipt(7, 0, Set.of(1)), results::add);
         assertThat(restored.find(2)).isNull();
         restored.update(1, COMPLETE, results::add);
-        restored.update(2, new Receipt(7, Set.of(1)), results::add);
+        restored.update(2, new Receipt(7, 0, Set.of(1)), results::add);
         assertThat(results).containsExactly(true, false, true, true);
     }
 
