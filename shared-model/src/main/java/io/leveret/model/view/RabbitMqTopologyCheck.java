@@ -74,6 +74,13 @@ final class RabbitMqTopologyCheck {
                     "imports the argument " + retyped + place + " as text, so a timestamp or a binary header"
                             + " no longer matches it. Declare that binding over AMQP.");
         }
+        if (MqttQueueNames.isSubscription(binding.destination())
+                && !binding.arguments().isEmpty()) {
+            warnings.addShared(
+                    subject,
+                    "cannot resume an MQTT session whose imported bindings have arguments."
+                            + " Remove them, or export with --stable, which omits sessions.");
+        }
         if (binding.source().equals("amq.rabbitmq.event")) {
             warnings.addMissingPlugin(subject, "rabbitmq_event_exchange");
         }

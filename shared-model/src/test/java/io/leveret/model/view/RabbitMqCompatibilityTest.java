@@ -212,6 +212,7 @@ class RabbitMqCompatibilityTest {
             'policies':[{'vhost':'/','name':'p','pattern':'','definition':{'expires':9007199254740992}}] | the queue crashes
             'queues':[{'name':'mqtt-shared-g/t','arguments':{}}]              | has no shared MQTT subscriptions
             'queues':[{'name':'mqtt-subscription-aqos1','durable':true,'arguments':{}}] | does not mirror MQTT sessions
+            'bindings':[{'source':'x','destination':'mqtt-subscription-aqos1','destination_type':'queue','arguments':{'x-mqtt-filter':'a.b'}}] | cannot resume an MQTT session
             'exchanges':[{'name':'x','type':'direct','arguments':{'alternate-exchange':''}}] | unroutable messages are dropped
             'parameters':[{'vhost':'/','component':'shovel','name':'s','value':{}}] | needs the plugin rabbitmq_shovel
             'bindings':[{'source':'x','destination':'q','destination_type':'queue','arguments':{'t':'2020-01-01T00:00:00.000Z'}}] | as text

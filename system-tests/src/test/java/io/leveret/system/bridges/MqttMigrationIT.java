@@ -25,6 +25,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Migrates MQTT sessions from RabbitMQ and back. */
 @Tag("rabbitmq")
@@ -89,6 +91,28 @@ class MqttMigrationIT {
             expectTopics(added, "t/3");
         }
         assertThat(finish()).contains("is empty");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {MqttClient.V3_1_1, MqttClient.V5})
+    void rollbackKeepsSubscriptionsThatHaveBindingArguments(int level) throws Exception {
+        startMigration();
+        try (MqttClient client = resume(leveret.mqttPort(1), level)) {
+            assertThat(client.subscribe("firmware/1.2", 1)).isOne();
+            assertThat(client.subscribe("payments", 2)).isEqualTo(2);
+            client.disconnect();
+        }
+        migrate("back");
+        eventually(() -> assertThat(bindingKeysOnRabbit()).contains("firmware.1.2", "payments"));
+        finish();
+
+        try (MqttClient client = resume(rabbitPort, level)) {
+            client.publish("payments", "payload", 1);
+            expectTopics(client, "payments");
+            client.unsubscribe("firmware/1/2");
+            client.unsubscribe("payments");
+        }
+        assertThat(bindingKeysOnRabbit()).doesNotContain("firmware.1.2", "payments");
     }
 
     @Test
@@ -161,9 +185,7 @@ class MqttMigrationIT {
             device.subscribe("new", 1);
             migrate("back");
             eventually(() -> assertThat(migrate("status")).contains("connected with a clean session"));
-            assertThat(rabbit.get("/api/bindings/" + vhost).findValuesAsString("routing_key"))
-                    .contains("new")
-                    .doesNotContain("old");
+            assertThat(bindingKeysOnRabbit()).contains("new").doesNotContain("old");
         }
     }
 
@@ -207,6 +229,15 @@ class MqttMigrationIT {
 
     private MqttClient resume(BrokerCluster cluster, String id, int expirySeconds) throws IOException {
         return socket(cluster).connect(id, false, SESSION_EXPIRY.of(expirySeconds));
+    }
+
+    private MqttClient resume(int port, int level) throws IOException {
+        MqttClient client = new MqttClient(port, level).withLogin(vhost + ":guest", "guest");
+        return level == MqttClient.V5 ? client.connect("c", false, SESSION_EXPIRY.of(600)) : client.connect("c", false);
+    }
+
+    private List<String> bindingKeysOnRabbit() throws Exception {
+        return rabbit.get("/api/bindings/" + vhost).findValuesAsString("routing_key");
     }
 
     private void storeSession(BrokerCluster cluster, String id, String filter) throws IOException {

@@ -1,6 +1,7 @@
 package io.leveret.node.bridge.migration;
 
 import io.leveret.model.definition.MqttQueueNames;
+import io.leveret.node.broker.mqtt.TopicMapping;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -56,6 +57,27 @@ public final class DefinitionChangeFilter {
         return identity;
     }
 
+    /** Returns a cluster's objects of a kind, in the form in which they are compared and copied. */
+    private List<JsonNode> objects(JsonNode definitions, String kind) {
+        Stream<JsonNode> objects = definitions.path(kind).valueStream();
+        return (isReverse && kind.equals(BINDINGS) ? objects.map(DefinitionChangeFilter::withoutMqttArguments) : objects)
+                .toList();
+    }
+
+    /** RabbitMQ 3.13 crashes the connection that resumes a session if one of its imported bindings has arguments. */
+    private static JsonNode withoutMqttArguments(JsonNode binding) {
+        if (!MqttQueueNames.isSubscription(binding.path("destination").asString(""))) {
+            return binding;
+        }
+        JsonNode copy = binding.deepCopy();
+        if (copy.path("arguments") instanceof ObjectNode arguments) {
+            arguments.remove(arguments.propertyNames().stream()
+                    .filter(name -> name.equals(TopicMapping.KEY_ARGUMENT) || name.startsWith("x-mqtt-"))
+                    .toList());
+        }
+        return copy;
+    }
+
     private boolean isExcluded(String kind, JsonNode object) {
         String name = object.path(kind.equals(BINDINGS) ? "destination" : NAME).asString("");
         boolean staysHere = isReverse && MqttQueueNames.isShared(name);
@@ -72,7 +94,7 @@ public final class DefinitionChangeFilter {
     /** Returns the objects in the source's definitions that should be added to the destination. */
     public ObjectNode selectChanges(JsonNode source, JsonNode destination) {
         Set<List<Object>> present = new HashSet<>();
-        kinds.forEach(kind -> destination.path(kind).forEach(object -> present.add(identity(kind, object))));
+        kinds.forEach(kind -> objects(destination, kind).forEach(object -> present.add(identity(kind, object))));
         Set<List<JsonNode>> missingQueues = new HashSet<>();
         Set<JsonNode> requiredVhosts = new HashSet<>();
         for (JsonNode object : source.path(QUEUES)) {
@@ -83,7 +105,7 @@ public final class DefinitionChangeFilter {
         }
         ObjectNode selected = JsonNodeFactory.instance.objectNode();
         for (String kind : kinds) {
-            for (JsonNode object : source.path(kind)) {
+            for (JsonNode object : objects(source, kind)) {
                 boolean isMissing = !present.contains(identity(kind, object));
                 boolean isNeeded = switch (kind) {
                     case QUEUES -> true;
@@ -115,7 +137,7 @@ public final class DefinitionChangeFilter {
     /** Records the source's definitions after an import. New objects in {@code skipped} are retried next time. */
     public void completeRound(JsonNode source, Collection<JsonNode> skipped) {
         Set<JsonNode> current = new HashSet<>();
-        kinds.forEach(kind -> source.path(kind).forEach(current::add));
+        kinds.forEach(kind -> current.addAll(objects(source, kind)));
         for (JsonNode object : skipped) {
             if (previous == null || !previous.contains(object)) {
                 current.remove(object);

@@ -35,6 +35,20 @@ class DefinitionChangeFilterTest {
     }
 
     @Test
+    void rollbackCopiesASubscriptionOnceAndWithoutItsArguments() {
+        String binding = "'bindings':[{'destination':'mqtt-subscription-cqos1','arguments':{%s}}]";
+        JsonNode source = file(binding.formatted("'x-binding-key':'a.b','x-mqtt-filter':'a.b'"));
+        JsonNode resumed = file(binding.formatted("'x-binding-key':'a.b'"));
+        DefinitionChangeFilter rollback = new DefinitionChangeFilter(true);
+
+        assertThat(rollback.selectChanges(source, resumed)).isEmpty();
+        assertThat(rollback.selectChanges(source, file())).isEqualTo(file(binding.formatted("")));
+        rollback.completeRound(source, List.of());
+        assertThat(rollback.selectChanges(source, file())).isEmpty();
+        assertThat(round(source, file())).isEqualTo(source);
+    }
+
+    @Test
     void omitsTheExchangeOfAnEarlierRollback() {
         JsonNode source = file(
                 "'exchanges':[{'name':'leveret-migration-mqtt'}]",
