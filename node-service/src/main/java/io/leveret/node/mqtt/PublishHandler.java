@@ -11,13 +11,11 @@ import io.netty.handler.codec.mqtt.MqttMessageType;
 import io.netty.handler.codec.mqtt.MqttProperties;
 import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
 import io.netty.handler.codec.mqtt.MqttQoS;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +34,6 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
     // A pending publish is its packet id, which is 0 for QoS 0, with these flags.
     private static final int QOS_2 = 1 << 16;
     private static final int UNROUTED = 1 << 17;
-    private static final int RETAINED = 1 << 20;
 
     private final SessionContext session;
     private final ChannelPublisher publisher;
@@ -51,8 +48,8 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
     /** Null until the first QoS 2 packet. */
     private @Nullable ReceiptTracker receipts;
 
-    /** The callbacks for the pending retained publishes, in order. Null until the first one. */
-    private @Nullable ArrayDeque<Runnable> retainedRoutings;
+    /** Null until the first retained publish. */
+    private @Nullable RetainedRoutings retainedRoutings;
 
     private @Nullable CompletableFuture<Void> drained;
     private boolean hasLoggedRefusal;
@@ -112,6 +109,14 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
         return receipts;
     }
 
+    private RetainedRoutings retainedRoutings() {
+        if (retainedRoutings == null) {
+            retainedRoutings = new RetainedRoutings(session.ownership());
+            publisher.setProgressListener(this);
+        }
+        return retainedRoutings;
+    }
+
     private void dispatch(
             RoutedMessage routed, MqttFixedHeader flags, int packetId, @Nullable PublishProgress progress) {
         if (!session.isOpen() || !session.ownership().isOwner()) {
@@ -122,12 +127,10 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
             unreleased.set(packetId);
         }
         int pending = packetId | (isQos2 ? QOS_2 : 0) | (routed.destinationCount() == 0 ? UNROUTED : 0);
-        if (flags.isRetain() && routed.destinationCount() > 0) {
-            retainedRoutings = Objects.requireNonNullElseGet(retainedRoutings, () -> new ArrayDeque<>(1));
-            retainedRoutings.add(session.ownership().trackRouting());
-            pending |= RETAINED;
+        long tag = results.add(pending, progress != null);
+        if (flags.isRetain()) {
+            retainedRoutings().add(tag, routed.queues());
         }
-        results.add(pending, progress != null);
         CompletionStage<Boolean> stored = flags.isRetain() ? retain(routed.message(), progress) : null;
         RoutedMessage owed = progress == null ? routed : progress.addDestinations(routed);
         if (progress != null) {
@@ -207,6 +210,9 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
 
     @Override
     public void onConfirmedBy(long number, QueueName queue) {
+        if (retainedRoutings != null) {
+            retainedRoutings.onConfirmedBy(number, queue);
+        }
         int pending = results.valueOf(number);
         if ((pending & QOS_2) != 0) {
             receipts().onConfirmedBy(pending & ConnectOptions.MAX_PACKET_ID, queue.value());
@@ -215,10 +221,15 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
 
     @Override
     public void onQueueStalled() {
-        receipts().checkpoint();
+        if (receipts != null) {
+            receipts.checkpoint();
+        }
     }
 
     void onConfirm(long tag, boolean isMultiple, boolean isConfirmed) {
+        if (retainedRoutings != null) {
+            retainedRoutings.onResult(tag, isMultiple);
+        }
         results.onConfirm(tag, isMultiple, isConfirmed, this);
         checkDrained();
     }
@@ -254,9 +265,6 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
 
     @Override
     public void onResult(int pending, boolean isConfirmed) {
-        if ((pending & RETAINED) != 0) {
-            Objects.requireNonNull(retainedRoutings).remove().run();
-        }
         int packetId = pending & ConnectOptions.MAX_PACKET_ID;
         if (!isConfirmed && (pending & QOS_2) != 0) {
             unreleased.clear(packetId);

@@ -22,15 +22,16 @@ final class PublishResults {
         default void onHeldResult(long tag, int value, boolean isConfirmed) {}
     }
 
-    /** Adds the publish with the next confirm tag, and a value of up to 28 bits for the {@link Sink}. */
-    void add(int value, boolean isHeld) {
+    /** Adds a publish with a value of up to 28 bits for the {@link Sink}, and returns its confirm tag. */
+    long add(int value, boolean isHeld) {
         if (nextTag - firstTag == ring.length) {
             // After doubling, each tag maps to its old slot in one of the two halves.
             int length = ring.length;
             ring = Arrays.copyOf(ring, 2 * length);
             System.arraycopy(ring, 0, ring, length, length);
         }
-        ring[slot(nextTag++)] = value | (isHeld ? HELD : 0);
+        ring[slot(nextTag)] = value | (isHeld ? HELD : 0);
+        return nextTag++;
     }
 
     void onConfirm(long tag, boolean isMultiple, boolean isConfirmed, Sink sink) {

@@ -107,6 +107,38 @@ class RetainedOrderClusterTest extends WholeNodesTest {
         }
     }
 
+    /** The test would time out if each subscription waited for the barrier to give up. */
+    @Test
+    void queueWithoutLeaderDelaysNoOtherSession() throws Exception {
+        String queue = "mqtt-subscription-offlineqos1";
+        MqttClient hub = connect(0, "hub");
+        setPolicy(queue, "'ha-mode':'exactly','ha-params':1");
+        MqttClient offline = connect(2, "offline", SESSION_EXPIRY.of(600));
+        offline.subscribe("t", 1);
+        offline.disconnect();
+        hub.publish("t", "only on the leader", 1);
+        setPolicy(queue, "'ha-mode':'all','ha-sync-mode':'manual','ha-promote-on-failure':'when-synced'");
+        await().until(() -> placement(queue).replicas().size() == 3);
+        nodes.get(2).kill();
+        nodes.get(2).revived();
+        await().until(() -> placement(queue).leader() == null);
+
+        hub.subscribe("t", 0);
+        for (int i = 0; i < 120; i++) {
+            hub.publish("t", "value " + i, RETAIN);
+            hub.subscribe("t", 0);
+            List<MqttPacket> received = List.of(hub.receive(), hub.receive());
+            assertThat(received).map(MqttPacket::text).containsOnly("value " + i);
+            assertThat(received).map(MqttPacket::isRetained).containsExactly(false, true);
+        }
+    }
+
+    private void setPolicy(String queue, String keys) throws Exception {
+        String policy = "{'pattern':'" + queue + "','definition':{" + keys + "}}";
+        assertThat(nodes.get(0).ask("PUT", "/policies/%2F/p", policy).statusCode())
+                .isLessThan(300);
+    }
+
     @Test
     void missesNoTopicWhenTheStoreFailsOver() throws Exception {
         int leader = "abc".indexOf(placement("amq.mqtt.retained").leader().value());

@@ -35,7 +35,7 @@ public interface ClientSession {
 
     /**
      * Makes {@link RetainedReader#awaitRouting} wait for a retained message. Call it together with {@link #retain}, and
-     * run the result once, when the message's queues have responded.
+     * run the result once, when the queues of sessions have responded.
      */
     Runnable trackRouting();
 
