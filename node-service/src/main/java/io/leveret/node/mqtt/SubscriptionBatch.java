@@ -11,11 +11,9 @@ import io.netty.handler.codec.mqtt.MqttUnsubscribeMessage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -33,6 +31,9 @@ final class SubscriptionBatch {
 
     /** Limits how long the first ack waits for a backend to check the later packets. */
     static final int MAX_BACKEND_WAITS = 32;
+
+    /** How often a batch sends the retained messages of one filter. Each time takes memory until they are sent. */
+    static final int MAX_RETAINED_REPEATS = 8;
 
     private static final int NO_SUBSCRIPTION_EXISTED = 0x11;
 
@@ -235,22 +236,22 @@ final class SubscriptionBatch {
         return accepted.size();
     }
 
-    /** Returns the changes of the accepted packets, in order. A removal cancels the filter's retained messages. */
+    /**
+     * Returns the changes of the accepted packets, in order. A removal cancels the filter's retained messages, and so do
+     * {@link #MAX_RETAINED_REPEATS} later requests for them.
+     */
     List<SubscriptionChange> changes() {
         List<SubscriptionChange> changes = new ArrayList<>(filterCount);
         accepted.forEach(request -> changes.addAll(request.changes));
-        Set<String> changedLater = new HashSet<>();
-        Set<String> removedLater = new HashSet<>();
+        Map<String, Integer> repeatsLeft = new HashMap<>();
         for (int i = changes.size() - 1; i >= 0; i--) {
             SubscriptionChange change = changes.get(i);
             String key = change.subscription().key();
-            if (!changedLater.add(key)) {
-                boolean isRetainedDue = change.isRetainedDue() && !removedLater.contains(key);
-                changes.set(i, new SubscriptionChange(change.subscription(), change.isRemoval(), isRetainedDue, false));
-            }
-            if (change.isRemoval()) {
-                removedLater.add(key);
-            }
+            boolean isFinal = !repeatsLeft.containsKey(key);
+            int repeats = change.isRemoval() ? 0 : repeatsLeft.getOrDefault(key, MAX_RETAINED_REPEATS);
+            boolean isRetainedDue = change.isRetainedDue() && repeats > 0;
+            repeatsLeft.put(key, isRetainedDue ? repeats - 1 : repeats);
+            changes.set(i, new SubscriptionChange(change.subscription(), change.isRemoval(), isRetainedDue, isFinal));
         }
         return Collections.unmodifiableList(changes);
     }
