@@ -22,7 +22,6 @@ final class RetainedCursor {
     private final TopicSubscription subscription;
     private final NavigableMap<String, RetainedPage.Entry> unsent = new TreeMap<>();
     private int queueQos;
-    private boolean isNew;
     private boolean isEnded;
     private String sentUpTo;
     /** Null once the last page has been read. */
@@ -30,13 +29,11 @@ final class RetainedCursor {
     /** Its key in the session's state, or null if it is not stored. */
     private @Nullable String stateKey;
 
-    /** @param isNew see {@link #isNew} */
-    RetainedCursor(TopicSubscription subscription, String after, boolean isNew) {
+    RetainedCursor(TopicSubscription subscription, String after) {
         this.subscription = subscription;
         this.queueQos = Math.min(1, subscription.qos());
         this.sentUpTo = after;
         this.readUpTo = after;
-        this.isNew = isNew;
     }
 
     TopicSubscription subscription() {
@@ -55,15 +52,6 @@ final class RetainedCursor {
     /** Whether its messages may count towards the client's receive maximum. */
     boolean needsSlots() {
         return subscription.qos() > 0;
-    }
-
-    /** Whether the subscription begins with its instant, so that it is not due the live messages before that. */
-    boolean isNew() {
-        return isNew;
-    }
-
-    void markExisting() {
-        isNew = false;
     }
 
     @Nullable
@@ -100,9 +88,14 @@ final class RetainedCursor {
 
     /** Replaces the stored message of a topic, whether that has been read or not. An empty body deletes it. */
     void override(Message message) {
-        if (!isEnded && message.routingKey().compareTo(sentUpTo) > 0) {
+        if (isBefore(message.routingKey())) {
             unsent.put(message.routingKey(), new RetainedPage.Entry(message, message.body().length, null));
         }
+    }
+
+    /** Whether the cursor has yet to reach a key. */
+    boolean isBefore(String routingKey) {
+        return !isEnded && routingKey.compareTo(sentUpTo) > 0;
     }
 
     boolean hasNext() {
@@ -123,7 +116,6 @@ final class RetainedCursor {
     void rewind() {
         unsent.clear();
         readUpTo = sentUpTo;
-        isNew = false;
     }
 
     void end() {

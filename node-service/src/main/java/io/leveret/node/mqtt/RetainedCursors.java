@@ -39,7 +39,7 @@ final class RetainedCursors {
             if (subscription == null) {
                 state.update(key, null);
             } else {
-                RetainedCursor cursor = new RetainedCursor(subscription, range.after(), false);
+                RetainedCursor cursor = new RetainedCursor(subscription, range.after());
                 cursor.setStateKey(key);
                 index(cursor);
                 restored.add(cursor);

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,22 +67,9 @@ final class RetainedSender {
         private final List<RetainedCursor> added = new ArrayList<>();
         private @Nullable RetainedTransfer transfer;
 
-        /**
-         * Adds a subscription that is due its retained messages.
-         *
-         * @param previous the subscription that it replaces, if any
-         */
-        void add(TopicSubscription subscription, @Nullable TopicSubscription previous) {
-            added.add(new RetainedCursor(subscription, Range.START, previous == null));
-        }
-
-        /**
-         * Called if the batch removes a subscription from a queue. A message that now matches only new subscriptions
-         * may have been routed for that one, so none may be {@linkplain #absorb absorbed}.
-         */
-        void onSubscriptionWithdrawn() {
-            added.forEach(RetainedCursor::markExisting);
-            transfers.forEach(pending -> pending.cursors().forEach(RetainedCursor::markExisting));
+        /** Adds a subscription that is due its retained messages. */
+        void add(TopicSubscription subscription) {
+            added.add(new RetainedCursor(subscription, Range.START));
         }
 
         /** The step before the bindings. May suspend the channel. */
@@ -96,12 +82,7 @@ final class RetainedSender {
         }
 
         private void start(DefinitionsImage image) {
-            for (RetainedCursor cursor : added) {
-                if (exists(image, cursor.queueQos()) && !host.isConsuming(cursor.queueQos())) {
-                    cursor.markExisting(); // the queue was imported, perhaps with this subscription
-                }
-            }
-            transfer = new RetainedTransfer(session, added);
+            transfer = new RetainedTransfer(session, added, new SessionBindings(session, image));
             session.await(transfer.start(qos -> exists(image, qos)), ignored -> {});
         }
 
@@ -172,7 +153,7 @@ final class RetainedSender {
     /** Takes a new instant for the keys that the cursors have not sent. */
     private void renew(List<RetainedCursor> unfinished) {
         unfinished.forEach(RetainedCursor::rewind);
-        RetainedTransfer transfer = new RetainedTransfer(session, unfinished);
+        RetainedTransfer transfer = new RetainedTransfer(session, unfinished, null);
         CompletableFuture<Void> done = new CompletableFuture<>();
         opening = transfer;
         renewal = done;
@@ -248,7 +229,10 @@ final class RetainedSender {
         if ((isInWindow && transfer.isLost()) || (!wasDue && transfer.isDue(delivered))) {
             advanceLater();
         }
-        return isInWindow && !transfer.isLost() && isOnlyForNewCursors(qos, message.routingKey());
+        return isInWindow
+                && !transfer.isLost()
+                && transfer.isForNewSubscriptions(message)
+                && isOnlyForCursors(qos, message.routingKey());
     }
 
     private void override(RetainedTransfer transfer, int qos, Message message) {
@@ -265,13 +249,13 @@ final class RetainedSender {
         }
     }
 
-    private boolean isOnlyForNewCursors(int qos, String routingKey) {
+    /** Whether each matching subscription is still due the topic's retained message. Others begin with their binding. */
+    private boolean isOnlyForCursors(int qos, String routingKey) {
         List<TopicSubscription> matches = subscriptions.matchAll(routingKey, qos);
-        // The message may have been routed for a subscription that has since moved to the other queue.
         return !matches.isEmpty()
-                && Stream.concat(matches.stream(), subscriptions.matchAll(routingKey, 1 - qos).stream())
-                        .filter(match -> !match.hides(routingKey))
-                        .allMatch(match -> cursors().of(match.key()).stream().anyMatch(RetainedCursor::isNew));
+                && matches.stream()
+                        .allMatch(match -> match.hides(routingKey)
+                                || cursors().of(match.key()).stream().anyMatch(cursor -> cursor.isBefore(routingKey)));
     }
 
     private void advanceLater() {

@@ -2,6 +2,7 @@ package io.leveret.node.mqtt;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.mqtt.RetainedPage;
 import io.leveret.node.broker.mqtt.RetainedReader;
@@ -37,6 +38,8 @@ final class RetainedTransfer {
     private final SessionContext session;
     private final RetainedReader reader;
     private final Set<RetainedCursor> cursors;
+    /** The bindings before the cursors' batch, or null if the cursors continue an earlier transfer. */
+    private final @Nullable SessionBindings earlierBindings;
     /** Indexed by the QoS of the queue. */
     private final Window[] windows = {new Window(), new Window()};
 
@@ -53,8 +56,10 @@ final class RetainedTransfer {
         boolean isPassed;
     }
 
-    RetainedTransfer(SessionContext session, Collection<RetainedCursor> cursors) {
+    RetainedTransfer(
+            SessionContext session, Collection<RetainedCursor> cursors, @Nullable SessionBindings earlierBindings) {
         this.session = session;
+        this.earlierBindings = earlierBindings;
         this.reader = session.ownership().newRetainedReader();
         this.cursors = new LinkedHashSet<>(cursors);
     }
@@ -119,6 +124,11 @@ final class RetainedTransfer {
 
     boolean isInWindow(int qos, MessageId id) {
         return id.compareTo(windows[qos].start) > 0 && id.compareTo(windows[qos].end) <= 0;
+    }
+
+    /** Whether the session receives a message only because of the subscriptions that begin with this instant. */
+    boolean isForNewSubscriptions(Message message) {
+        return earlierBindings != null && !earlierBindings.mayDeliver(message);
     }
 
     /** Whether everything up to the instant has been delivered, given the highest delivered id of each queue. */

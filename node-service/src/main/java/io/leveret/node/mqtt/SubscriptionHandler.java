@@ -177,10 +177,7 @@ final class SubscriptionHandler {
             deliveries.setPaused(true);
         }
         RetainedSender.Batch retained = deliveries.retained().newBatch();
-        select(changes, SubscriptionChange::isRetainedDue).forEach(due -> retained.add(due, table.get(due.key())));
-        if (changes.stream().anyMatch(this::leavesOwnQueue)) {
-            retained.onSubscriptionWithdrawn();
-        }
+        select(changes, SubscriptionChange::isRetainedDue).forEach(retained::add);
         List<TopicSubscription> added = select(changes, change -> change.isFinal() && !change.isRemoval());
         List<TopicSubscription> removed = select(changes, change -> change.isFinal() && change.isRemoval());
         Runnable onCommitted = () -> session.runFirst(List.of(
@@ -197,16 +194,6 @@ final class SubscriptionHandler {
                 retained::beforeBinding,
                 () -> session.withDefinitions(
                         image -> queues.plan(changes, image).commit(onCommitted, onRefused))));
-    }
-
-    /** Whether the change ends the routing of an existing subscription to one of the session's queues. */
-    private boolean leavesOwnQueue(SubscriptionChange change) {
-        TopicSubscription next = change.subscription();
-        TopicSubscription current = table.get(next.key());
-        return change.isFinal()
-                && current != null
-                && !current.isShared()
-                && (change.isRemoval() || (current.qos() == 0) != (next.qos() == 0));
     }
 
     /** Whether the subscription needs one of the session's queues that the connection does not consume yet. */

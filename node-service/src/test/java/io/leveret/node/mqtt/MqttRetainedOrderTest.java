@@ -7,15 +7,18 @@ import static io.leveret.testing.MqttClient.RETAINED_IF_NEW;
 import static io.leveret.testing.MqttClient.V5;
 import static io.leveret.testing.MqttProperty.RECEIVE_MAXIMUM;
 import static io.leveret.testing.MqttProperty.SESSION_EXPIRY;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.rabbitmq.client.Channel;
 import io.leveret.testing.MqttClient;
 import io.leveret.testing.MqttPacket;
 import io.leveret.testing.MqttPacket.Type;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -173,6 +176,68 @@ class MqttRetainedOrderTest extends MqttFixture {
                 assertThat(events).containsExactly("roffline");
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"amq.direct,t.event", "amq.topic,#.event"})
+    void subscribeKeepsMessagesOfOtherBindings(String exchange, String bindingKey) throws Exception {
+        client("publisher").publish("t/state", "retained", 1 | RETAIN);
+        MqttClient hub = persistent("hub", 600);
+        hub.subscribe("unused", 1);
+        Channel channel = amqp();
+        channel.queueBind("mqtt-subscription-hubqos1", exchange, bindingKey);
+        channel.confirmSelect();
+
+        for (int round = 0; round < 10; round++) {
+            List<String> expected = new ArrayList<>();
+            hub.sendSubscribe(List.of("t/+"), 1);
+            while (expected.size() < 10) {
+                String payload = String.valueOf(expected.size());
+                channel.basicPublish(exchange, "t.event", null, payload.getBytes(UTF_8));
+                channel.waitForConfirmsOrDie();
+                expected.add(payload);
+            }
+            hub.expect(Type.SUBACK);
+            hub.publish("t/event", "end", 1);
+            expected.addAll(List.of("rretained", "end"));
+
+            List<String> events = new ArrayList<>();
+            while (!events.contains("end")) {
+                events.addAll(events(hub, 1));
+            }
+            assertThat(events).containsExactlyInAnyOrderElementsOf(expected);
+            hub.unsubscribe("t/+");
+        }
+    }
+
+    @Test
+    void repeatedFilterHoldsLimitedMemory() throws Exception {
+        MqttClient hub = persistent("hub", 600);
+        hub.publish("t", "kept", 1 | RETAIN);
+
+        hub.sendSubscribe(Collections.nCopies(10_000, "t"), 1);
+
+        hub.expect(Type.SUBACK);
+        hub.publish("t", "end", 1);
+        assertThat(events(hub, SubscriptionBatch.MAX_RETAINED_REPEATS)).containsOnly("rkept");
+        assertThat(events(hub, 1)).containsExactly("end");
+    }
+
+    @Test
+    void slowQos0SubscriberGetsBacklogFirst() throws Exception {
+        MqttClient subscriber = subscriber("target", 0);
+        MqttClient publisher = client("publisher");
+        String padding = " ".repeat(100_000);
+        List<String> expected = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            publisher.publish("target", i + padding, 1 | RETAIN);
+            expected.add(String.valueOf(i));
+        }
+
+        subscriber.subscribe("target", 0);
+
+        expected.add("r99");
+        assertThat(events(subscriber, expected.size())).map(String::strip).isEqualTo(expected);
     }
 
     @Test

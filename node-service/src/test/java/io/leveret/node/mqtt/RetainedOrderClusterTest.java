@@ -131,6 +131,7 @@ class RetainedOrderClusterTest extends WholeNodesTest {
             assertThat(received).map(MqttPacket::text).containsOnly("value " + i);
             assertThat(received).map(MqttPacket::isRetained).containsExactly(false, true);
         }
+        nodes.get(2).process.startBroker();
     }
 
     private void setPolicy(String queue, String keys) throws Exception {
