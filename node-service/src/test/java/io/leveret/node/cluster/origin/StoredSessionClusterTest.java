@@ -173,6 +173,33 @@ class StoredSessionClusterTest {
     }
 
     @Test
+    void returningLeaderNeitherRestoresNorRemovesEntriesWithItsUnconfirmedChanges() throws IOException {
+        start(NEVER);
+        Client first = new Client("a").accept();
+        first.update("kept", "confirmed").join();
+        cluster.node("b").kill();
+        cluster.node("c").kill();
+        first.update("kept", "unconfirmed");
+        first.update("deleted", "unconfirmed");
+        cluster.awaitHeld(3, SESSIONS, "a");
+        cluster.kill("a");
+        cluster.start("b");
+        cluster.start("c");
+
+        Client second = new Client("b").accept();
+        second.update("deleted", "confirmed").join();
+        second.update("deleted", null).join();
+        assertThat(cluster.placement(SESSIONS).isAbandoned(new NodeName("a"))).isTrue();
+        // Tombstones would fill the store while the node is down.
+        cluster.awaitHeld(2, SESSIONS, "b");
+        cluster.start("a");
+        cluster.awaitInSync(SESSIONS, "a", "b", "c");
+
+        assertThat(new Client("c").accept().restored()).isEqualTo(Map.of("kept", "confirmed"));
+        cluster.awaitHeld(2, SESSIONS, "a", "b", "c");
+    }
+
+    @Test
     void newLeaderRemovesEntriesWithoutARecord() throws IOException {
         start(NEVER);
         put(SessionKeys.entry("device", "i"), new byte[] {1});

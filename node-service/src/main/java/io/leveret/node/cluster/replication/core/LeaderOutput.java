@@ -57,6 +57,11 @@ public interface LeaderOutput extends ReplicaOutput {
         return Long.MAX_VALUE;
     }
 
+    /** Whether a message supersedes the earlier ones with its routing key. */
+    default boolean isCompacted() {
+        return false;
+    }
+
     /**
      * Settles the messages that a transaction or move acked, if they are still queued. On return, {@link LeaderCore#append} has
      * been called for them and for all earlier settlements.

@@ -110,7 +110,7 @@ final class Reconciliation {
         }
         if (inSync.shouldAdopt(node)) {
             adopt(new MirrorSession(node, id, Stage.ADOPTED), hello);
-        } else if (replica.isAbandoned() && rules.isEnabled(ProtocolRule.ABANDONED_IS_MERGED)) {
+        } else if (needsMerge(replica)) {
             MirrorSession session = new MirrorSession(node, id, Stage.MERGING);
             session.compareUpTo = comparisonEnd();
             inSync.open(session);
@@ -120,6 +120,13 @@ final class Reconciliation {
             inSync.open(session);
             startCut(session);
         }
+    }
+
+    /** A redundant replica could only add unconfirmed writes to a compacted queue, and so revive deleted keys. */
+    private boolean needsMerge(ReplicaSet.Replica replica) {
+        return replica.isAbandoned()
+                && rules.isEnabled(ProtocolRule.ABANDONED_IS_MERGED)
+                && !(replica.isRedundant() && output.isCompacted());
     }
 
     /** Returns the last id to compare with a mirror. This leader streams all later events to it. */

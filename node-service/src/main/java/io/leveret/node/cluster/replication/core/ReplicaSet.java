@@ -85,6 +85,11 @@ public record ReplicaSet(
         return replicas.stream().anyMatch(Replica::isAbandoned);
     }
 
+    /** Returns whether an abandoned replica may have confirmed persistent messages that the leader lacks. */
+    public boolean mayLackMessages() {
+        return replicas.stream().anyMatch(replica -> replica.isAbandoned() && !replica.isRedundant());
+    }
+
     /** Returns whether every replica is in sync, and none has messages left to merge after an unclean promotion. */
     boolean isFullyInSync() {
         return replicas.stream().allMatch(replica -> replica.isInSync() && !replica.isAbandoned());

@@ -460,7 +460,7 @@ public final class CompactedQueue extends QueueStore {
 
     /** False while an older value could come back in place of a removed one. */
     private boolean mayDropTombstones() {
-        return !isLoading() && pinnedSweeps == 0 && !core.placement().hasAbandoned();
+        return !isLoading() && pinnedSweeps == 0 && !core.placement().mayLackMessages();
     }
 
     /** Removes expired values, which the queue itself does only at its head, and the keys of messages that have left. */

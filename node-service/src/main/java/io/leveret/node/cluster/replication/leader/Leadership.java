@@ -438,6 +438,11 @@ public final class Leadership implements LeaderOutput, QueueDeletionListener {
     }
 
     @Override
+    public boolean isCompacted() {
+        return driver.store() instanceof CompactedQueue;
+    }
+
+    @Override
     public void onRemoved(MessageOutcome outcome, long count) {
         queue.ledger().onRemoved(outcome, count);
     }
