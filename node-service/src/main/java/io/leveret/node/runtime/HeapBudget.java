@@ -18,7 +18,7 @@ public enum HeapBudget {
      * their readers keep. Counts towards {@link #OBJECTS}.
      */
     RETAINED_SNAPSHOTS(1, 16),
-    /** The cluster's connected MQTT clients and pending wills, which count towards {@link #OBJECTS}. */
+    /** The cluster's MQTT clients, stored sessions and pending wills, which count towards {@link #OBJECTS}. */
     CLIENT_IDS(1, 16),
     /** State kept per publisher and queue. Shrinks as {@link #OBJECTS} fills up: see {@link #publisherStateLimit}. */
     PUBLISHER_STATE(1, 8),

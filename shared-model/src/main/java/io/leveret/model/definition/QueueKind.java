@@ -15,7 +15,7 @@ public enum QueueKind {
     STANDBY,
     /** Holds the messages of a delayed-message exchange until they are due. Users can only browse it. */
     DELAY,
-    /** Has a record for each MQTT client that is connected, or whose will is pending. Closed to users. */
+    /** Has a record for each MQTT client that is connected, or has a session or a pending will. Closed to users. */
     MQTT_SESSIONS,
     /** Has the last retained MQTT message of each topic. Closed to users. */
     MQTT_RETAINED;

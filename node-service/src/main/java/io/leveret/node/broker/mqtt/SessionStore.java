@@ -24,12 +24,7 @@ public interface SessionStore {
             boolean isCleanStart,
             @Nullable Will will,
             String user,
-            long expiryMillis) {
-        /** Creates the request for a session that ends with its connection. */
-        public Request(VhostName vhost, String clientId, boolean isCleanStart, @Nullable Will will) {
-            this(vhost, clientId, isCleanStart, will, "", 0);
-        }
-    }
+            long expiryMillis) {}
 
     /** Why a connection has lost its client id. */
     enum Eviction {

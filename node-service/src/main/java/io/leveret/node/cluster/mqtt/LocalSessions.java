@@ -171,8 +171,8 @@ final class LocalSessions {
                 opened.completeExceptionally(new BrokerException(
                         BrokerException.Kind.RESOURCE_ERROR,
                         "queue " + MqttQueues.sessions(vhost)
-                                + " has no room for another client. Raise the nodes' heap. If a"
-                                + " node has been down since the whole cluster was, start or forget it instead"));
+                                + " has no room for another client. Raise the nodes' heap. If the queue"
+                                + " waits for a replica on a node that is down, start or forget that node instead"));
                 return;
             }
             SessionLifetime.Status status = result.previous().status();

@@ -1,6 +1,10 @@
 package io.leveret.node.cluster.mqtt;
 
+import io.leveret.model.QueueName;
+import io.leveret.model.VhostName;
+import io.leveret.model.definition.MqttQueueNames;
 import io.leveret.node.broker.definitions.Feature;
+import io.leveret.node.broker.mqtt.StoredSession;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.ConnectionEpochs;
 import io.leveret.node.cluster.metadata.MetadataStore;
@@ -30,5 +34,16 @@ public record MqttContext(
 
     boolean storesSessions() {
         return store.cluster().isEnabled(Feature.MQTT_SESSIONS);
+    }
+
+    /** Whether any queue that the session has used still exists. */
+    boolean hasQueue(VhostName vhost, String clientId, StoredSession session) {
+        for (int qos = 0; qos <= 1; qos++) {
+            QueueName name = new QueueName(vhost, MqttQueueNames.subscription(clientId, qos));
+            if ((session.queues() & (1 << qos)) != 0 && store.image().queue(name) != null) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -3,10 +3,7 @@ package io.leveret.node.cluster.mqtt;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.leveret.model.Causes;
-import io.leveret.model.QueueName;
 import io.leveret.model.VhostName;
-import io.leveret.model.definition.MqttQueueNames;
-import io.leveret.node.broker.definitions.DefinitionsImage;
 import io.leveret.node.broker.mqtt.SessionKeys;
 import io.leveret.node.broker.mqtt.SessionLifetime.Previous;
 import io.leveret.node.broker.mqtt.SessionLifetime.Status;
@@ -55,6 +52,7 @@ final class SessionCoordinator {
     private final SessionTable table;
     private final WillPublisher wills;
     private final SessionUpdater updater;
+    private final SessionEvictor evictor;
     private final KeyedSerializer operations;
     private final ReviewSchedule reviews = new ReviewSchedule();
     /** The active epochs that records are known to have. The end of one starts a scan. */
@@ -75,6 +73,7 @@ final class SessionCoordinator {
         this.table = new SessionTable(queue);
         this.wills = new WillPublisher(context, barrier, queue, table);
         this.updater = new SessionUpdater(context, queue, table, wills);
+        this.evictor = new SessionEvictor(context, vhost, queue, table);
         this.operations = new KeyedSerializer(queue.executor());
         this.servingSinceMillis = now();
     }
@@ -170,6 +169,7 @@ final class SessionCoordinator {
             updater.onOwnerChanged(clientId);
             table.writeRecord(clientId, record);
             reviews.remove(clientId);
+            evictor.deselect(clientId);
             epochs.add(record.owner().epoch());
             return respond(request, record);
         });
@@ -201,17 +201,8 @@ final class SessionCoordinator {
      */
     private @Nullable StoredSession liveSession(String clientId, SessionRecord closed) {
         StoredSession session = closed.session();
-        if (session == null || !session.isExpired(now())) {
-            return session;
-        }
-        DefinitionsImage image = context.store().image();
-        for (int qos = 0; qos <= 1; qos++) {
-            QueueName name = new QueueName(vhost, MqttQueueNames.subscription(clientId, qos));
-            if ((session.queues() & (1 << qos)) != 0 && image.queue(name) != null) {
-                return session;
-            }
-        }
-        return null;
+        boolean hasEnded = session != null && session.isExpired(now()) && !context.hasQueue(vhost, clientId, session);
+        return hasEnded ? null : session;
     }
 
     CompletionStage<Void> close(MqttRequest.Close request) {
@@ -254,6 +245,7 @@ final class SessionCoordinator {
                 startReviews();
             });
         }
+        evictor.tick(clientId -> reviews.add(clientId, 0));
         startReviews();
     }
 
@@ -303,16 +295,20 @@ final class SessionCoordinator {
                 return;
             }
             runningReviews++;
-            submit(clientId, new Object(), 0, record -> review(clientId, record))
+            boolean isSelected = evictor.deselect(clientId);
+            submit(clientId, new Object(), 0, record -> review(clientId, record, isSelected))
                     .whenComplete((ignored, failure) -> runningReviews--);
         }
     }
 
-    private CompletionStage<Void> review(String clientId, @Nullable SessionRecord record) {
+    private CompletionStage<Void> review(String clientId, @Nullable SessionRecord record, boolean mayEvict) {
         if (record == null) {
             return wills.resume(clientId).thenCompose(ignored -> table.clear(clientId, () -> {}));
         } else if (isConnected(record)) {
             return wills.resume(clientId);
+        } else if (mayEvict && evictor.isEvictable(clientId, record)) {
+            table.writeRecord(clientId, record.withSession(null));
+            return advance(clientId, record.withSession(null));
         }
         return disconnect(clientId, record).thenCompose(closed -> advance(clientId, closed));
     }

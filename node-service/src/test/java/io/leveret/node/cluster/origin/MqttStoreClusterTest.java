@@ -404,7 +404,7 @@ class MqttStoreClusterTest {
         Client(String node, String id, boolean isCleanStart) {
             executor = cluster.node(node).loop(id.hashCode() & 1);
             SessionStore.Request request = new SessionStore.Request(
-                    VHOST, id, isCleanStart, new Will(message("status." + id, "offline"), true, 0));
+                    VHOST, id, isCleanStart, new Will(message("status." + id, "offline"), true, 0), "user", 0);
             session = CompletableFuture.supplyAsync(
                             () -> cluster.node(node).mqtt.open(request, executor, eviction::complete), executor)
                     .join();

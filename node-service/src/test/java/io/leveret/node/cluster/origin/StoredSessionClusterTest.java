@@ -4,6 +4,7 @@ import static io.leveret.node.cluster.origin.ClusterFixture.VHOST;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.ExchangeName;
 import io.leveret.model.NodeName;
@@ -40,6 +41,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -372,6 +374,40 @@ class StoredSessionClusterTest {
         resumed.update("i1", "small").join();
         assertThatThrownBy(() -> resumed.update("r", "x".repeat(10_000)).join()).hasMessageContaining("is full");
         resumed.update("i1", null).join();
+    }
+
+    @Test
+    void fullStoreEvictsTheOldestOfflineSessionsThatHoldNothing() throws IOException {
+        start(NEVER);
+        cluster.declare("mqtt-subscription-subscriberqos1", "b");
+        leave("subscriber", client -> client.run(() -> client.session.lifetime().addQueue(1)));
+        leave("receipts", client -> client.update("i", "kept").join());
+        new Client("b", "will", NEVER, will()).accept().close(CloseReason.ABNORMAL, NEVER, NEVER);
+        leave("lost-queue", client -> client.run(() -> client.session.lifetime().addQueue(1)));
+        leave("oldest", client -> {});
+        int count = 3_000;
+        List<Client> others = IntStream.range(0, count)
+                .mapToObj(i -> new Client("a", "other" + i, NEVER, null))
+                .toList();
+        others.forEach(client -> client.accept().close(CloseReason.NORMAL, Duration.ZERO, NEVER));
+        new Client("a", "newest", NEVER, null).accept().close(CloseReason.NORMAL, Duration.ZERO, NEVER);
+
+        // Leaves the guaranteed MiB, which is enough for about 2,900 keys.
+        cluster.node("a").replicas.context().indexMemory.shareHeapWith(() -> Long.MAX_VALUE);
+
+        await().until(() -> cluster.held("a", SESSIONS) < count - 300);
+        for (String id : List.of("oldest", "lost-queue", "new")) {
+            assertThat(new Client("b", id, NEVER, null).status()).as(id).isEqualTo(Status.ABSENT);
+        }
+        for (String id : List.of("subscriber", "receipts", "will", "newest")) {
+            assertThat(new Client("b", id, NEVER, null).status()).as(id).isEqualTo(Status.RESUMABLE);
+        }
+    }
+
+    private void leave(String id, Consumer<Client> action) {
+        Client client = new Client("a", id, NEVER, null).accept();
+        action.accept(client);
+        client.accept().close(CloseReason.NORMAL, Duration.ZERO, NEVER);
     }
 
     @Test

@@ -21,6 +21,8 @@ public final class IndexMemory {
     /** Lets clients connect after a restart with a heap that is too small for the definitions. */
     private static final int GUARANTEED_BYTES = 1 << 20;
 
+    private static final double NEARLY_FULL = 0.875;
+
     private final AtomicLong topicBytes = new AtomicLong();
     private final AtomicLong clientBytes = new AtomicLong();
     private final MemoryQuota snapshotQuota = new MemoryQuota(HeapBudget.RETAINED_SNAPSHOTS.bytes() / 2);
@@ -35,6 +37,16 @@ public final class IndexMemory {
 
     public long usedBytes() {
         return topicBytes.get() + clientBytes.get() + snapshotQuota.usedBytes() + readerQuota.usedBytes();
+    }
+
+    /** Returns the share of the memory for MQTT sessions that is in use. New client ids are refused at 1. */
+    public double sessionUsage() {
+        return usage(clientBytes.get(), HeapBudget.CLIENT_IDS.bytes());
+    }
+
+    private double usage(long usedBytes, long maxBytes) {
+        boolean isHeapFull = usedBytes >= GUARANTEED_BYTES && objectBytes.getAsLong() >= HeapBudget.OBJECTS.bytes();
+        return (double) usedBytes / (isHeapFull ? GUARANTEED_BYTES : maxBytes);
     }
 
     /** Limits the superseded values that leaders keep for snapshots. */
@@ -84,10 +96,12 @@ public final class IndexMemory {
             return usedBytes.get() < maxBytes + maxBytes / 2;
         }
 
+        public boolean isNearlyFull() {
+            return usage(usedBytes.get(), maxBytes) >= NEARLY_FULL;
+        }
+
         public boolean isFull() {
-            long used = usedBytes.get();
-            return used >= maxBytes
-                    || (used >= GUARANTEED_BYTES && objectBytes.getAsLong() >= HeapBudget.OBJECTS.bytes());
+            return usage(usedBytes.get(), maxBytes) >= 1;
         }
     }
 }

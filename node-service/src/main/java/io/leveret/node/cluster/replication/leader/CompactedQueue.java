@@ -288,6 +288,15 @@ public final class CompactedQueue extends QueueStore {
         return (mayUseReserve && memory.hasReserve()) || checkLimits(addsKeys && memory.isFull(), bytes);
     }
 
+    /** Whether the index is close to its limit, and deleting keys would free memory. */
+    public boolean needsEviction() {
+        return memory.isNearlyFull() && mayDropTombstones();
+    }
+
+    public int keyCount() {
+        return index.size();
+    }
+
     private boolean checkLimits(boolean lacksMemory, long growth) {
         long usedBytes = live.bytes() - pinnedBytes - snapshots.bodyBytes();
         if (!lacksMemory && (growth <= 0 || usedBytes + growth <= MAX_BODY_BYTES)) {
