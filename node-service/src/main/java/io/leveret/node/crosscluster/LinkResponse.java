@@ -6,9 +6,12 @@ import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.broker.definitions.ReplicationLineage;
 import io.leveret.node.broker.definitions.VhostReplicationState;
 import io.leveret.node.broker.message.CodecException;
+import io.leveret.node.broker.message.IdRangeSet;
+import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
 import io.leveret.node.broker.mqtt.SessionRecord;
+import io.leveret.node.cluster.replication.core.copy.MessageFragment;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyCodec;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyRequest;
 import io.leveret.node.cluster.replication.core.copy.QueueCopyResponse;
@@ -91,26 +94,46 @@ record LinkResponse(
                 changes);
     }
 
-    /** Refuses each batch with stored MQTT sessions, which a cluster of release 1.3.0 could not read when promoted. */
+    /**
+     * Omits stored MQTT sessions, which a cluster of release 1.3.0 could not read when promoted. To it they look like
+     * messages that have left the queue. A refusal would prevent a switchover, and hold back the acks of all queues.
+     */
     LinkResponse withoutSessions(List<QueueCopyRequest.Addressed> requests) {
         List<QueueCopyResponse> readable = new ArrayList<>(responses);
         for (int i = 0; i < readable.size(); i++) {
-            if (requests.get(i).queue().equals(QueueKind.MQTT_SESSIONS_NAME) && hasSession(readable.get(i))) {
-                readable.set(
-                        i,
-                        new QueueCopyResponse.Refused("it has stored MQTT sessions, for which the passive cluster needs"
-                                + " the feature flag " + Feature.MQTT_SESSIONS.flag()));
+            if (requests.get(i).queue().equals(QueueKind.MQTT_SESSIONS_NAME)
+                    && readable.get(i) instanceof QueueCopyResponse.Batch batch) {
+                readable.set(i, withoutSessions(batch));
             }
         }
         return new LinkResponse(site, definitions, readable, changes);
     }
 
-    private static boolean hasSession(QueueCopyResponse response) {
-        return response instanceof QueueCopyResponse.Batch batch
-                && batch.fragments().stream()
-                        .filter(fragment -> fragment.offset() == 0)
-                        .map(fragment -> fragment.copy().message())
-                        .anyMatch(message -> SessionRecord.needsFeatureFlag(message.routingKey(), message.body()));
+    private static QueueCopyResponse withoutSessions(QueueCopyResponse.Batch batch) {
+        List<MessageFragment> kept = new ArrayList<>();
+        IdRangeSet removed = batch.removed().copy();
+        for (MessageFragment fragment : batch.fragments()) {
+            if (mayHaveSession(fragment)) {
+                removed.add(fragment.copy().id());
+            } else {
+                kept.add(fragment);
+            }
+        }
+        return new QueueCopyResponse.Batch(
+                kept,
+                batch.known(),
+                removed,
+                batch.sentUpTo(),
+                batch.committed(),
+                batch.status(),
+                batch.requeued());
+    }
+
+    /** Only the first fragment of a large message shows its version, so all of them count. */
+    private static boolean mayHaveSession(MessageFragment fragment) {
+        Message message = fragment.copy().message();
+        return message.body().length < fragment.bodyBytes()
+                || SessionRecord.needsFeatureFlag(message.routingKey(), message.body());
     }
 
     private static boolean hasBinaryKey(QueueCopyResponse response) {

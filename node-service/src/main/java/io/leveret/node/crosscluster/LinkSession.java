@@ -47,6 +47,9 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
     /** Whether all nodes of both clusters can read stored MQTT sessions. */
     private boolean copiesSessions;
 
+    /** Whether the active cluster may have omitted stored MQTT sessions, which only a new comparison finds. */
+    private boolean mayLackSessions;
+
     /** The active cluster's metadata index when a rollback marker was last stored, and when ids were last compared. */
     private long markedIndex;
 
@@ -241,7 +244,11 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         requireAligned(image.definitions().replication(local.name()), image);
         copiesRequeues = response.changes().offersRequeues() && image.isEnabled(Feature.DELAYED_RETRY);
         copiesBinaryKeys = response.changes().offersBinaryKeys() && image.isEnabled(Feature.BINARY_ROUTING_KEYS);
+        mayLackSessions |= !copiesSessions && requests.stream().anyMatch(LinkSession::pullsSessions);
         copiesSessions = response.changes().offersSessions() && image.isEnabled(Feature.MQTT_SESSIONS);
+        if (copiesSessions && mayLackSessions) {
+            throw new LinkException("both clusters can now store MQTT sessions; resynchronising");
+        }
         if (response.responses().size() != requests.size()) {
             throw new LinkException("malformed response from the other cluster: some calls have no result");
         }
@@ -259,6 +266,11 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
                 .mapToObj(i -> deletions.applyDeletions(
                         requests.get(i).queue(), response.responses().get(i)))
                 .toList();
+    }
+
+    private static boolean pullsSessions(QueueCopyRequest.Addressed addressed) {
+        return addressed.queue().equals(QueueKind.MQTT_SESSIONS_NAME)
+                && addressed.request() instanceof QueueCopyRequest.Pull;
     }
 
     private List<QueueCopyRequest.Addressed> withRequeuesIfSupported(List<QueueCopyRequest.Addressed> requests) {

@@ -2,6 +2,7 @@ package io.leveret.node.crosscluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.Channel;
 import io.leveret.model.VhostName;
 import io.leveret.model.definition.QueueKind;
 import io.leveret.node.broker.definitions.Feature;
@@ -17,17 +18,22 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class MqttSessionCopyTest extends TwoClusters {
+    private static final String FLAG = Feature.MQTT_SESSIONS.flag();
+
+    private void followWithoutFlag() {
+        second.define(FeatureFlags.changeToEnable(Feature.MQTT.flag()));
+        first.define(FeatureFlags.changeToEnable(FLAG));
+        follow(second, first);
+        withSession(first, session -> session.state().update("i", new byte[] {7}));
+    }
+
     @Test
     void passiveClusterGetsStoredSessionsOnlyWithItsFeatureFlag() throws Exception {
-        String flag = Feature.MQTT_SESSIONS.flag();
-        second.define(FeatureFlags.changeToEnable(Feature.MQTT.flag()));
-        first.define(FeatureFlags.changeToEnable(flag));
-        follow(second, first);
-
-        withSession(first, session -> session.state().update("i", new byte[] {7}));
-        awaitReason(second, flag);
+        followWithoutFlag();
+        caughtUp(second);
         assertThat(length(second, QueueKind.MQTT_SESSIONS_NAME)).isZero();
-        second.define(FeatureFlags.changeToEnable(flag));
+
+        second.define(FeatureFlags.changeToEnable(FLAG));
         caughtUp(second);
         promote(second);
 
@@ -35,6 +41,25 @@ class MqttSessionCopyTest extends TwoClusters {
                 second,
                 session -> CompletableFuture.completedFuture(session.state().takeRestored("")));
         assertThat(restored.get("i")).containsExactly(7);
+    }
+
+    @Test
+    void passiveClusterWithoutTheFlagFollowsAcksAndSwitchesOver() throws Exception {
+        followWithoutFlag();
+        Channel active = channel(first);
+        active.queueDeclare("q", true, false, false, Map.of());
+        publish(active, "q", 0, 3);
+        caughtUp(second);
+        take(active, "q", 1);
+        caughtUp(second);
+        assertThat(length(second, "q")).isEqualTo(2);
+
+        switchOver(second, "{" + uris(second) + "}");
+
+        assertThat(takeAll(second, "q")).isEqualTo(numbers(1, 3));
+        caughtUp(first);
+        assertThat(length(first, QueueKind.MQTT_SESSIONS_NAME)).isZero();
+        assertThat(setAside(first)).isEmpty();
     }
 
     private <T> T withSession(ControlFixture node, Function<ClientSession, CompletionStage<T>> action) {

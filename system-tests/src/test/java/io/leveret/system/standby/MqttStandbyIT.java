@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.leveret.system.devices.MqttScenario;
 import io.leveret.system.harness.Cluster;
+import io.leveret.system.harness.Release;
 import io.leveret.testing.MqttClient;
 import io.leveret.testing.MqttPacket;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,34 @@ class MqttStandbyIT {
                 MqttScenario mqtt = new MqttScenario()) {
             switchOver(mqtt, new Site(first, 1, "/"), new Site(second, 1, "/"));
             promote(mqtt, new Site(second, 1, "/"), new Site(first, 1, "/"));
+        }
+    }
+
+    @Test
+    @Tag("upgrade")
+    void switchesOverToAReleaseWithoutStoredSessionsAndBack() throws Exception {
+        try (Cluster first = Cluster.startWithoutAdmin("mqtt-current", 1, MqttScenario.SETTINGS);
+                Cluster second =
+                        Cluster.startFrom(Release.of("1.3.0").build(), "mqtt-former", 1, MqttScenario.SETTINGS, null);
+                MqttScenario mqtt = new MqttScenario()) {
+            Site current = new Site(first, 1, "/");
+            Site former = new Site(second, 1, "/");
+            mqtt.createSession(first.mqttPort(1), "monitor", "status/+");
+            mqtt.connectDevice(first.mqttPort(1), "a");
+            former.ctl("standby", "follow", Site.uris(current.ports()));
+            former.catchUp();
+
+            assertThat(former.ctl("standby", "switchover", Site.uris(former.ports())))
+                    .contains("with all messages");
+            MqttClient monitor = mqtt.resumeSession(second.mqttPort(1), "monitor");
+            expectMessages(monitor, "a online", "a offline");
+            monitor.disconnect();
+            mqtt.connectDevice(second.mqttPort(1), "b");
+            current.catchUp();
+
+            assertThat(current.ctl("standby", "switchover")).contains("with all messages");
+            expectMessages(mqtt.resumeSession(first.mqttPort(1), "monitor"), "b online", "b offline");
+            assertThat(current.setAside() + former.setAside()).isZero();
         }
     }
 
