@@ -233,6 +233,17 @@ groups:
             Find and close leaked connections, or raise the limit of open files or connection_max.
             "leveretctl problems" has the evidence. See docs/operating/alarms.md#file-descriptors.
 
+      - alert: LeveretMqttSessionsRunningOut
+        expr: >-
+          max without (kind, severity, cause) (leveret_problems{kind="mqtt_sessions_running_out"}) > 0
+        for: 5m
+        labels: {severity: warning, problem: mqtt_sessions_running_out}
+        annotations:
+          summary: "{{ $labels.instance }} is running out of memory for MQTT sessions"
+          description: >-
+            Raise the nodes' heap, shorten the session expiry, or delete the queues of unused sessions.
+            "leveretctl problems" has the evidence. See docs/operating/mqtt.md#sessions.
+
       - alert: LeveretClockSkew
         expr: >-
           max by (namespace, job, cause) (leveret_problems{kind="clock_skew"}) > 0

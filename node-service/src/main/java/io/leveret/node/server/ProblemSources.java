@@ -13,6 +13,7 @@ import io.leveret.node.control.problems.BridgeProblems;
 import io.leveret.node.control.problems.CertificateProblems;
 import io.leveret.node.control.problems.DiscardProblems;
 import io.leveret.node.control.problems.MqttFilterProblems;
+import io.leveret.node.control.problems.MqttSessionProblems;
 import io.leveret.node.control.problems.PassiveProblems;
 import io.leveret.node.control.problems.ProblemCollector;
 import io.leveret.node.control.problems.RemovalProblems;
@@ -58,6 +59,7 @@ final class ProblemSources {
         problems.addLocal(
                 new CertificateProblems(node, () -> certificates(broker), tls != null && tls.isClusterTls(), clock));
         problems.addLocal(new SocketProblems(node, broker.clients.listeners().acceptLimit(), broker.connectionUsage()));
+        problems.addLocal(new MqttSessionProblems(node, deps.replicas().context().indexMemory::sessionUsage));
         problems.addLocal(new SetAsideProblems(node, deps.setAside()));
         problems.addLocal(new ReplicaProblems(deps.store(), deps.replicas(), () -> stalledLeaders(deps), clock));
         problems.addLocal(new BridgeProblems(node, broker.bridges, () -> alarm(broker)));

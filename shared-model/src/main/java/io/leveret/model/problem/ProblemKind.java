@@ -88,6 +88,14 @@ public enum ProblemKind {
             .manual("docs/operating/alarms.md#file-descriptors")
             .visibleTo(Tag.MONITORING)
             .alert("LeveretSocketsRunningOut", ofMinutes(5))),
+    MQTT_SESSIONS_RUNNING_OUT(define(WARNING, NODE)
+            .title(
+                    "{name} is running out of memory for MQTT sessions",
+                    "{count} nodes are running out of memory for MQTT sessions")
+            .nextStep("Raise the nodes' heap, shorten the session expiry, or delete the queues of unused sessions.")
+            .manual("docs/operating/mqtt.md#sessions")
+            .visibleTo(Tag.MONITORING)
+            .alert("LeveretMqttSessionsRunningOut", ofMinutes(5))),
     CLOCK_SKEW(define(WARNING, CLUSTER)
             .title("The clocks of the nodes differ")
             .nextStep("Synchronise the clocks, for example with NTP.")

@@ -6,11 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.leveret.model.problem.ProblemKind;
 import io.leveret.system.harness.Cluster;
 import io.leveret.testing.MqttClient;
+import io.leveret.testing.MqttPacket;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Turns on literal topics in a rolling restart, and follows the problems that this causes. */
+/** Provokes the problems of MQTT, and follows their next steps. */
 class MqttProblemsIT {
     @Test
     void changingTheTopicMapping() throws Exception {
@@ -46,6 +47,47 @@ class MqttProblemsIT {
                 assertThat(device.receive().text()).isEqualTo("after");
                 probe.awaitGone(ProblemKind.MQTT_FILTERS_OUTDATED);
             }
+        }
+    }
+
+    @Test
+    void fillingTheSessionStore() throws Exception {
+        try (Cluster cluster = Cluster.start("mqtt-sessions-full", 1, Map.of("LEVERET_MQTT", "true"));
+                ProblemProbe probe = new ProblemProbe(cluster, 1)) {
+            int count = 0;
+            while (leaveLargeSession(cluster, longId(count))) {
+                count++;
+            }
+            assertThat(probe.awaitProblem(ProblemKind.MQTT_SESSIONS_RUNNING_OUT, Cluster.name(1))
+                            .evidence())
+                    .contains("New client ids are refused");
+
+            for (int i = 0; i < count / 4; i++) {
+                cluster.api("DELETE", "/api/queues/%2F/mqtt-subscription-" + longId(i) + "qos1", "");
+            }
+            probe.awaitGone(ProblemKind.MQTT_SESSIONS_RUNNING_OUT);
+            connect(cluster, 1, "new").disconnect();
+        }
+    }
+
+    private static String longId(int number) {
+        return "x".repeat(225) + number;
+    }
+
+    /** Leaves a queue, and an entry for each high byte of a packet id. Returns false if the client is refused. */
+    private static boolean leaveLargeSession(Cluster cluster, String id) throws Exception {
+        try (MqttClient client = new MqttClient(cluster.mqttPort(1), V3_1_1)) {
+            if (client.tryConnect(id, false).code() != 0) {
+                return false;
+            }
+            client.subscribe("unused", 1);
+            for (int high = 0; high < 256; high++) {
+                client.sendPublish(high << 8 | 1, "t", new byte[0], 2);
+            }
+            for (int high = 0; high < 256; high++) {
+                client.expect(MqttPacket.Type.PUBREC);
+            }
+            return true;
         }
     }
 
