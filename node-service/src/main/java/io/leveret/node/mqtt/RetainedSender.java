@@ -42,6 +42,9 @@ final class RetainedSender {
     /** Non-null while {@link #opening} belongs to no batch. */
     private @Nullable CompletableFuture<Void> renewal;
 
+    /** The batch whose bindings may exist, but whose cursors are not stored yet. */
+    private @Nullable Batch binding;
+
     private @Nullable Cancellable timer;
     private int overrideTicks;
     private boolean isRestored;
@@ -82,6 +85,7 @@ final class RetainedSender {
         }
 
         private void start(DefinitionsImage image) {
+            binding = this;
             transfer = new RetainedTransfer(session, added, new SessionBindings(session, image));
             session.await(transfer.start(qos -> exists(image, qos)), ignored -> {});
         }
@@ -100,16 +104,21 @@ final class RetainedSender {
         }
 
         private CompletionStage<?> register(RetainedTransfer fixed) {
+            binding = null;
             fixed.cursors().removeIf(RetainedCursor::isExhausted);
             CompletionStage<?> stored = CompletableFuture.completedFuture(null);
             if (!isClosed && (cursors != null || !fixed.cursors().isEmpty())) {
-                List<String> keys =
-                        added.stream().map(cursor -> cursor.subscription().key()).toList();
-                stored = cursors().replace(keys, List.copyOf(fixed.cursors()));
+                stored = store(List.copyOf(fixed.cursors()));
                 hasEndedCursors = true;
             }
             enqueue(fixed);
             return stored;
+        }
+
+        private CompletionStage<?> store(List<RetainedCursor> unfinished) {
+            List<String> keys =
+                    added.stream().map(cursor -> cursor.subscription().key()).toList();
+            return cursors().replace(keys, unfinished);
         }
     }
 
@@ -121,6 +130,7 @@ final class RetainedSender {
     }
 
     Batch newBatch() {
+        binding = null;
         return new Batch();
     }
 
@@ -373,6 +383,11 @@ final class RetainedSender {
 
     void close() {
         isClosed = true;
+        if (binding != null) {
+            // The next connection drops the cursors of subscriptions that were not bound.
+            binding.store(binding.added);
+            binding = null;
+        }
         transfers.forEach(RetainedTransfer::close);
         transfers.clear();
         if (opening != null) {

@@ -1,6 +1,7 @@
 package io.leveret.node.mqtt;
 
 import static io.leveret.testing.MqttClient.RETAIN;
+import static io.leveret.testing.MqttClient.RETAINED_IF_NEW;
 import static io.leveret.testing.MqttClient.V5;
 import static io.leveret.testing.MqttProperty.RECEIVE_MAXIMUM;
 import static io.leveret.testing.MqttProperty.SESSION_EXPIRY;
@@ -52,6 +53,26 @@ class MqttRetainedResumeTest extends MqttFixture {
 
         assertThat(receive(device, values.size())).isEqualTo(values);
         assertNothingElse(device);
+    }
+
+    @Test
+    void subscriptionThatATakeoverInterruptsKeepsItsRetainedMessage() throws Exception {
+        MqttClient office = client("office");
+        MqttClient device = device(10);
+        device.subscribe("end", 1);
+        for (int round = 0; round < 30; round++) {
+            String topic = "config/" + round;
+            office.publish(topic, topic, 1 | RETAIN);
+            MqttClient next = socket(V5);
+            device.sendSubscribe(List.of(topic), 1 | RETAINED_IF_NEW);
+            device = next.connect("device", false, SESSION_EXPIRY.of(600));
+
+            device.subscribe(topic, 1 | RETAINED_IF_NEW);
+            office.publish("end", "end", 1);
+
+            assertThat(receive(device, 2)).containsExactlyInAnyOrder(topic, "end");
+            device.ping(); // the acks precede the next takeover
+        }
     }
 
     @Test
