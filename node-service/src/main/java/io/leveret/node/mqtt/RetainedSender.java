@@ -259,7 +259,7 @@ final class RetainedSender {
         }
     }
 
-    /** Whether each matching subscription is still due the topic's retained message. Others begin with their binding. */
+    /** Whether each match is still due the topic's retained message. Other subscriptions begin when bound. */
     private boolean isOnlyForCursors(int qos, String routingKey) {
         List<TopicSubscription> matches = subscriptions.matchAll(routingKey, qos);
         return !matches.isEmpty()

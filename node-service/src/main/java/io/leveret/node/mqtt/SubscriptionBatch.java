@@ -237,7 +237,7 @@ final class SubscriptionBatch {
     }
 
     /**
-     * Returns the changes of the accepted packets, in order. A removal cancels the filter's retained messages, and so do
+     * Returns the changes of the accepted packets, in order. A removal cancels the filter's retained messages, as do
      * {@link #MAX_RETAINED_REPEATS} later requests for them.
      */
     List<SubscriptionChange> changes() {

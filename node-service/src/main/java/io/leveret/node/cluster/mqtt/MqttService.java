@@ -39,8 +39,8 @@ public final class MqttService implements SessionStore, RetainedStore {
     public MqttService(MqttContext context, PeerTransport transport) {
         this.context = context;
         RequestSender sender = new RequestSender(context, transport, this::handle);
-        barrier = new PublishBarrier(context, sender, new MqttRequest.Flush());
-        routingBarrier = new PublishBarrier(context, sender, new MqttRequest.FlushRouting());
+        barrier = new PublishBarrier(context, sender, null);
+        routingBarrier = new PublishBarrier(context, sender, barrier);
         retained = new RetainedClient(context, sender, barrier, routingBarrier);
         leaders = new LeaderDispatcher(context, sender, barrier);
         sessions = new LocalSessions(context, sender, retained);

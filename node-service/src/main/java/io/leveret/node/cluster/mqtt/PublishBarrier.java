@@ -1,8 +1,12 @@
 package io.leveret.node.cluster.mqtt;
 
+import io.leveret.model.NodeName;
 import io.leveret.node.cluster.metadata.ClusterNode;
+import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.runtime.SerialExecutor;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class PublishBarrier {
     private final MqttContext context;
     private final RequestSender sender;
-    private final MqttRequest flushRequest;
+    /** Null for the first barrier. */
+    private final @Nullable PublishBarrier preceding;
+
     private final SerialExecutor executor;
 
     /** Guarded by this. */
@@ -28,6 +34,8 @@ final class PublishBarrier {
     private CompletableFuture<?> earlierGenerations = CompletableFuture.completedFuture(null);
     private @Nullable CompletableFuture<Void> nextRound;
     private boolean isInRound;
+    /** The nodes that have not responded in the last round. */
+    private Set<NodeName> silentNodes = Set.of();
 
     /** The publishes between two flushes. Its count includes one for being the current generation. */
     private static final class Generation implements Runnable {
@@ -42,8 +50,9 @@ final class PublishBarrier {
         }
     }
 
-    PublishBarrier(MqttContext context, RequestSender sender, MqttRequest flushRequest) {
-        this.flushRequest = flushRequest;
+    /** @param preceding the barrier for storing, if this is the one for routing. Its silent nodes are skipped */
+    PublishBarrier(MqttContext context, RequestSender sender, @Nullable PublishBarrier preceding) {
+        this.preceding = preceding;
         this.context = context;
         this.sender = sender;
         this.executor = context.loops().all().get(0);
@@ -66,7 +75,7 @@ final class PublishBarrier {
     private synchronized CompletableFuture<?> seal() {
         generation.run();
         CompletableFuture<Void> done = generation.done;
-        if (flushRequest instanceof MqttRequest.FlushRouting && !done.isDone()) {
+        if (preceding != null && !done.isDone()) {
             // Its requester has given up by then, and one stalled queue must not delay every later subscription.
             executor.execute(() -> executor.schedule(() -> done.complete(null), RequestSender.TIMEOUT_NANOS));
         }
@@ -95,12 +104,23 @@ final class PublishBarrier {
         }
         isInRound = true;
         nextRound = null;
+        MqttRequest request = preceding == null ? new MqttRequest.Flush() : new MqttRequest.FlushRouting();
+        Set<NodeName> skipped = preceding == null ? Set.of() : preceding.silentNodes;
+        Set<NodeName> silent = new HashSet<>();
         CompletableFuture.allOf(context.store().cluster().nodes().values().stream()
                         .filter(ClusterNode::canHoldQueues)
-                        .map(node -> sender.send(node.name(), flushRequest, executor)
+                        .map(ClusterNode::name)
+                        .filter(node -> !skipped.contains(node))
+                        .map(node -> sender.send(node, request, executor)
+                                .thenAccept(response -> {
+                                    if (!(response instanceof PeerResponse.Success)) {
+                                        silent.add(node);
+                                    }
+                                })
                                 .toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .thenRun(() -> {
+                    silentNodes = silent;
                     isInRound = false;
                     round.complete(null);
                     startRound();
