@@ -46,13 +46,19 @@ import org.slf4j.LoggerFactory;
  * applied metadata log with theirs. A round queries all members. It runs after a metadata change, on a new link, on a
  * clean shutdown, and otherwise every few seconds. An idle node writes nothing.
  *
- * <p>Runs on its own thread, because a mark must be on disk before it is sent. At most one round is in flight.
+ * <p>Runs on its own thread, because a mark must be on disk before it is sent. At most one round is in flight. The
+ * nodes run their rounds together ({@link RoundSchedule}), so that one write of a new mark serves all peers.
  */
 public final class ProgressExchange implements PeerListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProgressExchange.class);
 
-    private static final long BUSY_INTERVAL_NANOS = Duration.ofMillis(500).toNanos();
-    private static final long IDLE_INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
+    /** While the metadata changes, the log is polled at this interval, which saves a wake-up per change. */
+    private static final long SAMPLE_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
+    /** A pause of half a second ends a burst. Polling can make it appear shorter by one interval. */
+    private static final long BURST_GAP_NANOS = Duration.ofMillis(500).toNanos() - SAMPLE_INTERVAL_NANOS;
+    /** Maximum time that a request for a new mark waits for those of the other peers. */
+    private static final long MARK_LINGER_NANOS = Duration.ofMillis(25).toNanos();
+
     private static final long RESPONSE_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
     private static final int MAX_UNCONFIRMED = 64;
 
@@ -69,21 +75,25 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     private final CompletableFuture<Set<NodeName>> outvoted = new CompletableFuture<>();
     private volatile @Nullable Worker worker;
     private volatile ProgressFile persisted;
-    private volatile boolean isBusy = true;
+    private volatile boolean hasChanged = true;
+    private volatile boolean isPolling;
 
+    private final RoundSchedule schedule = new RoundSchedule();
     private final HistoryComparison comparison = new HistoryComparison();
     private final Map<NodeName, ProgressMark> peerMarks;
     private final List<AppliedEntry> unconfirmed;
     private final List<CompletableFuture<Boolean>> finalRoundWaiters = new ArrayList<>();
+    /** Responses that wait for a new mark. A peer has one request in flight at a time. */
+    private final List<Runnable> pendingResponses = new ArrayList<>();
+
+    private long pendingSince;
+    private int peerCount;
     private ProgressMark localMark;
     private long markedPosition;
     private long markedIndex;
     private long sampledIndex = -1;
     private long sampledAt;
-    private long lastRoundNanos;
     private boolean isRoundInFlight;
-
-    private boolean isRoundRequested;
     private boolean isDisputed;
 
     /** Persists this process's first {@link ProgressMark}. {@code journalPosition} grows with each journal write. */
@@ -105,13 +115,14 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         peerMarks = new HashMap<>(persisted.peerMarks());
         unconfirmed = new ArrayList<>(persisted.unconfirmed());
         localMark = new ProgressMark(store.boot(), 0);
-        lastRoundNanos = clock.nanoTime() - IDLE_INTERVAL_NANOS;
         save();
         requests = PeerRequests.register(transport, PeerServiceId.PROGRESS, executor, this::handleRequest);
         transport.addListener(this);
         MetadataListener listener = (delta, image) -> {
-            isBusy = true;
-            wakeWorker();
+            hasChanged = true;
+            if (!isPolling) {
+                wakeWorker();
+            }
         };
         store.addListener(listener);
     }
@@ -122,7 +133,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
 
     /** Completes when a majority has applied everything that this node had applied before it started. */
     public CompletionStage<?> whenConfirmed() {
-        runOnWorker(() -> isRoundRequested = true);
+        runOnWorker(schedule::requestRound);
         return confirmed;
     }
 
@@ -136,7 +147,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         CompletableFuture<Boolean> completion = new CompletableFuture<>();
         runOnWorker(() -> {
             finalRoundWaiters.add(completion);
-            isRoundRequested = true;
+            schedule.requestRound();
         });
         return completion;
     }
@@ -145,13 +156,13 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
     public void onLinkUp(PeerLink link) {
         runOnWorker(() -> {
             comparison.onLinkUp(link.peer());
-            isRoundRequested = true;
+            schedule.requestRound();
         });
     }
 
     @Override
     public void onLinkResumed(PeerLink link) {
-        runOnWorker(() -> isRoundRequested = true);
+        runOnWorker(schedule::requestRound);
     }
 
     private void runOnWorker(Runnable task) {
@@ -168,21 +179,30 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
 
     private long step() {
         long now = clock.nanoTime();
+        // Cleared first, so that a change is either seen here or wakes the worker.
+        isPolling = false;
+        if (hasChanged) {
+            hasChanged = false;
+            isPolling = true;
+            schedule.markBusy();
+        }
         sampleAppliedEntry(now);
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
             task.run();
         }
-        if (isRoundInFlight) {
-            return Worker.UNTIL_WOKEN;
-        }
-        long delay = isRoundRequested ? 0 : lastRoundNanos + (isBusy ? BUSY_INTERVAL_NANOS : IDLE_INTERVAL_NANOS) - now;
-        if (delay <= 0) {
-            lastRoundNanos = now;
-            isBusy = false;
-            isRoundRequested = false;
+        if (!isRoundInFlight && schedule.nanosUntilRound(now) <= 0) {
+            schedule.onRoundStarted(now);
             startRound();
         }
-        return delay;
+        if (!pendingResponses.isEmpty()
+                && (pendingResponses.size() >= peerCount || now - pendingSince >= MARK_LINGER_NANOS)) {
+            advanceMark();
+        }
+        long delay = isRoundInFlight ? Worker.UNTIL_WOKEN : schedule.nanosUntilRound(now);
+        if (!pendingResponses.isEmpty()) {
+            delay = Math.min(delay, pendingSince + MARK_LINGER_NANOS - now);
+        }
+        return isPolling ? Math.min(delay, SAMPLE_INTERVAL_NANOS) : delay;
     }
 
     /** Samples the last applied log entry for comparison. One per burst suffices: logs diverge only after a pause. */
@@ -192,7 +212,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
             return;
         }
         AppliedEntry entry = log.entryAt(index);
-        boolean isSameBurst = sampledIndex >= 0 && now - sampledAt < BUSY_INTERVAL_NANOS;
+        boolean isSameBurst = sampledIndex >= 0 && now - sampledAt < BURST_GAP_NANOS;
         if (entry != null && !unconfirmed.contains(entry)) {
             int last = unconfirmed.size() - 1;
             if (last == MAX_UNCONFIRMED
@@ -203,7 +223,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         }
         sampledIndex = index;
         sampledAt = now;
-        isBusy = true;
+        schedule.markBusy();
     }
 
     private void startRound() {
@@ -216,6 +236,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         Set<NodeName> peers = new HashSet<>(store.voters());
         peers.addAll(image.addresses().keySet());
         peers.remove(store.localNode());
+        peerCount = peers.size();
         boolean isEnabled = wasEnabledAtStart || image.isEnabled(Feature.DISK_RECOVERY);
         if (!isEnabled || peers.isEmpty()) {
             // A node without a Raft log has no list of voters yet, so its result stays open.
@@ -260,7 +281,7 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
         } else if (verdict == HistoryComparison.Verdict.OUTVOTED) {
             outvoted.complete(comparison.contradicting());
         } else {
-            isBusy = true;
+            schedule.markBusy();
         }
         if (verdict != HistoryComparison.Verdict.OPEN
                 && isDisputed != (verdict != HistoryComparison.Verdict.CONFIRMED)) {
@@ -298,20 +319,37 @@ public final class ProgressExchange implements PeerListener, AutoCloseable {
             if (match == AppliedEntry.Match.CONTRADICTS
                     && !comparison.contradicting().contains(peer)) {
                 comparison.onResponse(peer, match);
-                isRoundRequested = true;
+                schedule.requestRound();
             }
-            if (isPeerStopping || markedPosition != journalPosition.getAsLong() || markedIndex != sampledIndex) {
-                markedPosition = journalPosition.getAsLong();
-                markedIndex = sampledIndex;
-                localMark = new ProgressMark(localMark.boot(), localMark.count() + 1);
-                trySave();
+            long now = clock.nanoTime();
+            schedule.onPeerRound(now);
+            Runnable respond = () -> {
+                RecordWriter out = new RecordWriter();
+                persisted.localMark().write(out);
+                out.putByte(match.ordinal());
+                response.complete(ByteBuffer.wrap(out.toByteArray()));
+            };
+            if (isPeerStopping) {
+                pendingResponses.add(respond);
+                advanceMark();
+            } else if (markedPosition != journalPosition.getAsLong() || markedIndex != sampledIndex) {
+                pendingSince = pendingResponses.isEmpty() ? now : pendingSince;
+                pendingResponses.add(respond);
+            } else {
+                respond.run();
             }
-            RecordWriter out = new RecordWriter();
-            persisted.localMark().write(out);
-            out.putByte(match.ordinal());
-            response.complete(ByteBuffer.wrap(out.toByteArray()));
         });
         return response;
+    }
+
+    /** Persists a new mark, and then sends the responses that were waiting for it. */
+    private void advanceMark() {
+        markedPosition = journalPosition.getAsLong();
+        markedIndex = sampledIndex;
+        localMark = new ProgressMark(localMark.boot(), localMark.count() + 1);
+        trySave();
+        pendingResponses.forEach(Runnable::run);
+        pendingResponses.clear();
     }
 
     private static RecordReader toReader(ByteBuffer payload) {
