@@ -3,6 +3,7 @@ package io.leveret.node;
 import io.leveret.model.MemberAddress;
 import io.leveret.model.NodeName;
 import io.leveret.model.settings.RabbitMqSettings;
+import io.leveret.node.config.ClientListener;
 import io.leveret.node.config.NodeConfig;
 import io.leveret.node.log.NodeLog;
 import io.leveret.node.runtime.CloseStack;
@@ -11,6 +12,8 @@ import io.leveret.node.runtime.SecureRandomness;
 import io.leveret.node.runtime.WorkerPool;
 import io.leveret.node.server.NodeServer;
 import io.leveret.node.training.TrainingClients;
+import io.leveret.node.training.TrainingDevices;
+import io.leveret.node.training.TrainingMonitor;
 import io.leveret.node.training.TrainingPorts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,13 +45,18 @@ public final class Training {
 
     private static final int PROFILED_MESSAGES = 40_000;
     private static final int PROFILED_ROUNDS = 120;
+    private static final int PROFILED_RECONNECTS = 200;
+    private static final int PROFILED_DEVICE_ROUNDS = 48;
+    private static final int DEVICE_ROUNDS = 6;
     private static final int MESSAGES_PER_RECONNECT = 100;
     private static final int RECONNECTING_THREADS = 16;
     private static final int NODE_COUNT = 3;
     private static final long START_TIMEOUT_SECONDS = 120;
     private static final String DEFINITIONS = """
             {"policies": [{"vhost": "/", "name": "all", "pattern": "^training",
-              "definition": {"ha-mode": "all", "ha-sync-mode": "automatic"}}]}""";
+              "definition": {"ha-mode": "all", "ha-sync-mode": "automatic"}},
+              {"vhost": "/", "name": "limit", "pattern": "^training[0-9]",
+              "definition": {"inherit": true, "max-length": 1000}}]}""";
 
     private Training() {}
 
@@ -110,7 +118,22 @@ public final class Training {
         TrainingClients clients = newClients(nodes);
         clients.runBatched(collectsProfiles ? PROFILED_MESSAGES : 1);
         clients.runSynchronous(collectsProfiles ? PROFILED_ROUNDS : NODE_COUNT);
+        NodeConfig first = nodes.get(0);
+        String password = first.bootstrap().password();
+        new TrainingDevices(TrainingPorts.HOST, mqttPorts(nodes), password)
+                .run(collectsProfiles ? PROFILED_DEVICE_ROUNDS : DEVICE_ROUNDS);
+        reconnectConcurrently(clients, collectsProfiles ? PROFILED_RECONNECTS : 0);
+        String controlAddress = TrainingPorts.HOST + ":" + first.members().get(0).controlPort();
+        clients.runMonitored(new TrainingMonitor(controlAddress, first.secret(), password));
         clients.runFailover(servers.get(0)::abandon);
+    }
+
+    private static List<Integer> mqttPorts(List<NodeConfig> nodes) {
+        return nodes.stream()
+                .flatMap(config -> ClientListener.allOf(config).stream())
+                .filter(listener -> listener.protocol().equals("mqtt"))
+                .map(listener -> listener.address().getPort())
+                .toList();
     }
 
     private static List<NodeServer> start(List<NodeConfig> nodes, CloseStack resources) throws Exception {
@@ -152,6 +175,8 @@ public final class Training {
                 HexFormat.of().formatHex(random),
                 "LEVERET_BIND",
                 TrainingPorts.HOST,
+                "LEVERET_MQTT",
+                "true",
                 "LEVERET_DISK_FREE_LIMIT",
                 "1MB",
                 "LEVERET_LOAD_DEFINITIONS",
@@ -161,7 +186,8 @@ public final class Training {
             settings.put("LEVERET_NODE_NAME", address.name().value());
             settings.put("LEVERET_DATA", dir.resolve(address.name().value()).toString());
             settings.put("LEVERET_AMQP_PORT", ports.next().toString());
-            settings.put("LEVERET_METRICS_PORT", ports.next().toString());
+            settings.put("LEVERET_MQTT_PORT", ports.next().toString());
+            settings.put("LEVERET_METRICS_PORT", nodes.isEmpty() ? ports.next().toString() : "none");
             nodes.add(NodeConfig.fromEnvironment(
                     RabbitMqSettings.read(settings, RabbitMqSettings.hostName()).environment()));
         }

@@ -10,6 +10,7 @@ import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageProperties;
 import io.leveret.node.broker.message.Property;
 import io.leveret.node.runtime.SystemClock;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
@@ -78,6 +79,18 @@ public record TrainingClients(String host, List<Integer> ports, String password)
                 channel.call(new BasicMethod.Qos(0, BATCH_SIZE, false));
                 channel.consume(queue, client % 2 == 0);
             }
+        }
+    }
+
+    /** Lets a monitor poll while a publisher and a consumer are connected, so that the nodes have them to report. */
+    public void runMonitored(TrainingMonitor monitor)
+            throws ClientException, TimeoutException, InterruptedException, IOException {
+        try (RemoteBrokerConnection publisherConn = connect(0);
+                RemoteBrokerConnection consumerConn = connect(1)) {
+            TrainingChannel publisher = openPublisher(publisherConn, QUEUE);
+            new TrainingChannel(consumerConn).consume(QUEUE, false);
+            publish(publisher, QUEUE);
+            monitor.poll();
         }
     }
 
