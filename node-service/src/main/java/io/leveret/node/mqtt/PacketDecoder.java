@@ -133,7 +133,8 @@ final class PacketDecoder implements IncomingBodies.BodyListener {
         boolean isAck = type == MqttMessageType.PUBACK.value()
                 || type == MqttMessageType.PUBREC.value()
                 || type == MqttMessageType.PUBCOMP.value();
-        return firstByte & (isAck ? TYPE_BITS : ~DUP_BIT);
+        boolean mayBeResent = type == MqttMessageType.PUBLISH.value() && (firstByte & QOS_BITS) != 0;
+        return mayBeResent ? firstByte : firstByte & (isAck ? TYPE_BITS : ~DUP_BIT);
     }
 
     /** Checks the limits, and returns the size of the head after the fixed header. Moves the reader index. */
