@@ -97,7 +97,7 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
             Message message = new Message(session.config().exchange(), key, properties, packet.payload(), qos > 0);
             publisher.admit(
                     new ChannelPublisher.IncomingPublish(message, false, true),
-                    routed -> dispatch(withoutLocal(routed), flags, packetId, progress));
+                    routed -> dispatch(withoutLocal(routed), packet, packetId, progress));
         }
     }
 
@@ -118,10 +118,16 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
     }
 
     private void dispatch(
-            RoutedMessage routed, MqttFixedHeader flags, int packetId, @Nullable PublishProgress progress) {
+            RoutedMessage routed, Packet packet, int packetId, @Nullable PublishProgress progress) {
         if (!session.isOpen() || !session.ownership().isOwner()) {
             return; // closed or evicted while the publish waited for the routing lease
         }
+        CompletionStage<Void> hold = progress == null ? null : session.ownership().receiptHold();
+        if (hold != null) {
+            session.await(hold, ignored -> session.runFirst(List.of(() -> publish(packet))));
+            return;
+        }
+        MqttFixedHeader flags = packet.head().fixedHeader();
         boolean isQos2 = flags.qosLevel() == MqttQoS.EXACTLY_ONCE;
         if (isQos2) {
             unreleased.set(packetId);

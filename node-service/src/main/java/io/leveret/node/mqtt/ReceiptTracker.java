@@ -28,6 +28,10 @@ final class ReceiptTracker {
     private final Runnable onWritten;
     private final Map<Integer, PublishProgress> pending = new HashMap<>();
     private int destinationCount;
+    /** The number of routed publishes whose result is not stored yet. */
+    private int openCount;
+
+    private Runnable onIdle = () -> {};
     private boolean hasLoggedFailure;
 
     /** @param onWritten runs after the callback of each write */
@@ -51,6 +55,9 @@ final class ReceiptTracker {
     /** Tracks a publish that has all its destinations, until it is confirmed, or its refusal is due. */
     void add(int packetId, PublishProgress progress) {
         pending.put(packetId, progress);
+        if (openCount++ == 0) {
+            onIdle = session.ownership().trackReceipt();
+        }
         destinationCount += progress.destinationCount();
     }
 
@@ -82,7 +89,7 @@ final class ReceiptTracker {
 
     /** Stores the id. {@code onDone} also runs if that fails, because only a PUBREC can then prevent a resend. */
     void onConfirmed(int packetId, Runnable onDone) {
-        write(packetId, requireNonNull(remove(packetId)).completeReceipt(), ignored -> onDone.run());
+        write(packetId, requireNonNull(remove(packetId)).completeReceipt(), ignored -> onResultStored(onDone));
     }
 
     /** @param isResent false if the client will be notified of the refusal, which frees the id */
@@ -92,7 +99,14 @@ final class ReceiptTracker {
         if (isResent) {
             remove(packetId);
         }
-        write(packetId, isResent ? progress.save() : null, ignored -> onDone.run());
+        write(packetId, isResent ? progress.save() : null, ignored -> onResultStored(onDone));
+    }
+
+    private void onResultStored(Runnable onDone) {
+        if (--openCount == 0) {
+            onIdle.run();
+        }
+        onDone.run();
     }
 
     /** Called when a refusal is due. If the connection has closed since {@link #onRefused}, the client resends after all. */

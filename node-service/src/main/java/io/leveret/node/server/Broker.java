@@ -538,6 +538,7 @@ final class Broker implements MemberCommands.OpenBroker {
         // Use a timeout, so that an unresponsive client cannot delay the transfer of queue leadership.
         awaitOrWarn(connections().closeAll(SHUTDOWN_REASON), CLIENT_CLOSE_TIMEOUT, "some clients did not disconnect");
         new SyncBeforeStop(store, replicas, clock).await(config.limits().stopSyncTimeout());
+        awaitOrWarn(components.mqtt.prepareStop(), EXCHANGE_TIMEOUT, "MQTT publishes with QoS 2 may arrive twice");
         awaitOrWarn(replicas.stopDeliveries(), CLIENT_CLOSE_TIMEOUT, "some queues did not stop delivering");
         // Let the peers record how recent this node's data is first: they disconnect once it is marked as down.
         awaitOrWarn(

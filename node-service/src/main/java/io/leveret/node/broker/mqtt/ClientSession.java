@@ -39,6 +39,19 @@ public interface ClientSession {
      */
     Runnable trackRouting();
 
+    /**
+     * Returns null if a QoS 2 publish may be routed in this task. Otherwise the cluster is about to stop, and could not
+     * store its receipt. The stage completes on any thread, if the cluster continues after all.
+     */
+    default @Nullable CompletionStage<Void> receiptHold() {
+        return null;
+    }
+
+    /** Makes the cluster's stop wait for a QoS 2 publish. Run the result once, when its receipt is written. */
+    default Runnable trackReceipt() {
+        return () -> {};
+    }
+
     RetainedReader newRetainedReader();
 
     /**

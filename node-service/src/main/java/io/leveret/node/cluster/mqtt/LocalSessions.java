@@ -45,14 +45,16 @@ final class LocalSessions {
     private final MqttContext context;
     private final RequestSender sender;
     private final RetainedClient retained;
+    private final StopBarrier stopBarrier;
     private final SessionPrerequisites prerequisites;
     private final Map<Owner, Session> sessions = new ConcurrentHashMap<>();
     private final AtomicLong lastNumber = new AtomicLong();
 
-    LocalSessions(MqttContext context, RequestSender sender, RetainedClient retained) {
+    LocalSessions(MqttContext context, RequestSender sender, RetainedClient retained, StopBarrier stopBarrier) {
         this.context = context;
         this.sender = sender;
         this.retained = retained;
+        this.stopBarrier = stopBarrier;
         this.prerequisites = new SessionPrerequisites(context);
     }
 
@@ -291,6 +293,16 @@ final class LocalSessions {
         @Override
         public CompletionStage<Boolean> retain(Message message) {
             return retained.write(vhost, owner.epoch(), message, executor);
+        }
+
+        @Override
+        public @Nullable CompletionStage<Void> receiptHold() {
+            return stopBarrier.hold();
+        }
+
+        @Override
+        public Runnable trackReceipt() {
+            return stopBarrier.track();
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.mqtt;
 
+import io.leveret.model.NodeName;
 import io.leveret.model.VhostName;
 import io.leveret.node.broker.message.RecordReader;
 import io.leveret.node.broker.message.RecordWriter;
@@ -26,6 +27,7 @@ sealed interface MqttRequest {
     int READ_SNAPSHOT = 10;
     int CLOSE_SNAPSHOT = 11;
     int FLUSH_ROUTING = 12;
+    int STOPPING = 13;
 
     void write(RecordWriter out);
 
@@ -207,6 +209,16 @@ sealed interface MqttRequest {
         }
     }
 
+    /** Announces the planned stop of a node's process to the {@link StopBarrier}. */
+    record Stopping(NodeName node, long boot) implements MqttRequest {
+        @Override
+        public void write(RecordWriter out) {
+            out.putByte(STOPPING);
+            out.putText(node.value());
+            out.putVarint(boot);
+        }
+    }
+
     /** Waits until the retained messages that a node has routed so far have reached their subscribers' queues. */
     record FlushRouting() implements MqttRequest {
         @Override
@@ -249,6 +261,7 @@ sealed interface MqttRequest {
             case CLOSE_SNAPSHOT ->
                 new CloseSnapshot(new VhostName(in.getText()), Objects.requireNonNull(RetainedCodec.readSnapshot(in)));
             case FLUSH_ROUTING -> new FlushRouting();
+            case STOPPING -> new Stopping(new NodeName(in.getText()), in.getVarint());
             default -> throw new IllegalArgumentException("unknown MQTT request " + type);
         };
     }

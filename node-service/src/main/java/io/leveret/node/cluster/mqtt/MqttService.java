@@ -29,6 +29,7 @@ public final class MqttService implements SessionStore, RetainedStore {
     private final MqttContext context;
     private final PublishBarrier barrier;
     private final PublishBarrier routingBarrier;
+    private final StopBarrier stopBarrier;
     private final RetainedClient retained;
     private final LeaderDispatcher leaders;
     private final LocalSessions sessions;
@@ -43,7 +44,8 @@ public final class MqttService implements SessionStore, RetainedStore {
         routingBarrier = new PublishBarrier(context, sender, barrier);
         retained = new RetainedClient(context, sender, barrier, routingBarrier);
         leaders = new LeaderDispatcher(context, sender, barrier);
-        sessions = new LocalSessions(context, sender, retained);
+        stopBarrier = new StopBarrier(context, sender);
+        sessions = new LocalSessions(context, sender, retained, stopBarrier);
         context.store().addListener(this::onMetadataChanged);
         watchAll(context.store().cluster());
     }
@@ -52,6 +54,7 @@ public final class MqttService implements SessionStore, RetainedStore {
         Set<String> active = image.tasks().isEmpty() ? Set.of() : ConnectionEpochs.active(image);
         boolean mayFence = delta.isReload() || !active.containsAll(epochs);
         epochs = active;
+        stopBarrier.onMetadataChanged(image);
         if (delta.isReload()) {
             watchAll(image);
         }
@@ -99,11 +102,20 @@ public final class MqttService implements SessionStore, RetainedStore {
                 queue.snapshots().close(close.snapshot());
                 return CompletableFuture.completedFuture(ByteBuffer.allocate(0));
             });
+        } else if (request instanceof MqttRequest.Stopping stopping) {
+            return stopBarrier.onStopping(stopping).thenApply(ignored -> ByteBuffer.allocate(0));
         } else if (request instanceof MqttRequest.FlushRouting) {
             // The other barrier covers the wills, which it tracks until all their targets have responded.
             return routingBarrier.flush().thenCombine(barrier.flush(), (routed, stored) -> ByteBuffer.allocate(0));
         }
         return barrier.flush().thenApply(ignored -> ByteBuffer.allocate(0));
+    }
+
+    /** Completes when this node's stop cannot leave another node's QoS 2 publishes without their receipts. */
+    public CompletionStage<?> prepareStop() {
+        return context.storesSessions() && !ConnectionEpochs.active(context.store().cluster()).isEmpty()
+                ? stopBarrier.announce()
+                : CompletableFuture.completedFuture(null);
     }
 
     @Override
