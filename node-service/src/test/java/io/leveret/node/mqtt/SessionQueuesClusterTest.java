@@ -21,10 +21,18 @@ import org.junit.jupiter.api.Test;
 class SessionQueuesClusterTest extends WholeNodesTest {
     private final List<Integer> mqttPorts = FreePorts.choose(3);
 
+    private boolean mirrorsSessions = true;
+
     private Node start(String name, Node... seeds) throws Exception {
         Node node = new Node(
                 name,
-                Map.of("LEVERET_MQTT", "true", "LEVERET_MQTT_PORT", "127.0.0.1:" + mqttPorts.get(nodes.size())),
+                Map.of(
+                        "LEVERET_MQTT",
+                        "true",
+                        "LEVERET_MQTT_PORT",
+                        "127.0.0.1:" + mqttPorts.get(nodes.size()),
+                        "LEVERET_MQTT_MIRROR_SESSIONS",
+                        String.valueOf(mirrorsSessions)),
                 seeds);
         node.process.startBroker();
         return node;
@@ -60,6 +68,7 @@ class SessionQueuesClusterTest extends WholeNodesTest {
 
     @Test
     void refusesSessionUntilItsQueueHasLeaderAgain() throws Exception {
+        mirrorsSessions = false;
         Node first = start("a");
         start("b", first);
         Node home = start("c", first);
