@@ -144,8 +144,9 @@ def subscribe_hub(reactor: Reactor, cluster: Cluster, name: bytes, filters_per_p
 def subscriptions(cluster: Cluster, turns: int) -> Samples:
     with closing(Reactor()) as reactor:
         for turn in range(turns):
-            yield subscribe_hub(reactor, cluster, b"single-%d" % turn, 1)
-            yield subscribe_hub(reactor, cluster, b"packed-%d" % turn, FILTERS_PER_PACKET)
+            # The nodes are still warming up, so a fixed order would favour the second.
+            for size in (1, FILTERS_PER_PACKET)[:: -1 if turn % 2 else 1]:
+                yield subscribe_hub(reactor, cluster, b"hub-%d-%d" % (turn, size), size)
 
 
 def open_device(reactor: Reactor, cluster: Cluster, number: int, node: int, is_persistent: bool) -> Client:
