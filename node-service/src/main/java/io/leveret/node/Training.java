@@ -123,7 +123,8 @@ public final class Training {
         new TrainingDevices(TrainingPorts.HOST, mqttPorts(nodes), password)
                 .run(collectsProfiles ? PROFILED_DEVICE_ROUNDS : DEVICE_ROUNDS);
         reconnectConcurrently(clients, collectsProfiles ? PROFILED_RECONNECTS : 0);
-        String controlAddress = TrainingPorts.HOST + ":" + first.members().get(0).controlPort();
+        String controlAddress =
+                TrainingPorts.HOST + ":" + first.members().get(0).controlPort();
         clients.runMonitored(new TrainingMonitor(controlAddress, first.secret(), password));
         clients.runFailover(servers.get(0)::abandon);
     }

@@ -120,13 +120,7 @@ record LinkResponse(
             }
         }
         return new QueueCopyResponse.Batch(
-                kept,
-                batch.known(),
-                removed,
-                batch.sentUpTo(),
-                batch.committed(),
-                batch.status(),
-                batch.requeued());
+                kept, batch.known(), removed, batch.sentUpTo(), batch.committed(), batch.status(), batch.requeued());
     }
 
     /** Only the first fragment of a large message shows its version, so all of them count. */

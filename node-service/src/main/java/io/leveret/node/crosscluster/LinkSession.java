@@ -238,7 +238,8 @@ final class LinkSession implements VhostReplicator.ClusterAccess {
         LinkResponse response = active.send(
                 remoteSite.history() == null
                         ? poll
-                        : new LinkRequest.PollChanges(poll, deletions.receivedIndex(), copiesBinaryKeys, copiesSessions));
+                        : new LinkRequest.PollChanges(
+                                poll, deletions.receivedIndex(), copiesBinaryKeys, copiesSessions));
         remoteSite = response.site();
         ClusterImage image = local.services().store().cluster();
         requireAligned(image.definitions().replication(local.name()), image);

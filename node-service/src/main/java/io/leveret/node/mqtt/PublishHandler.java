@@ -117,12 +117,12 @@ final class PublishHandler implements PublishResults.Sink, ChannelPublisher.Prog
         return retainedRoutings;
     }
 
-    private void dispatch(
-            RoutedMessage routed, Packet packet, int packetId, @Nullable PublishProgress progress) {
+    private void dispatch(RoutedMessage routed, Packet packet, int packetId, @Nullable PublishProgress progress) {
         if (!session.isOpen() || !session.ownership().isOwner()) {
             return; // closed or evicted while the publish waited for the routing lease
         }
-        CompletionStage<Void> hold = progress == null ? null : session.ownership().receiptHold();
+        CompletionStage<Void> hold =
+                progress == null ? null : session.ownership().receiptHold();
         if (hold != null) {
             session.await(hold, ignored -> session.runFirst(List.of(() -> publish(packet))));
             return;

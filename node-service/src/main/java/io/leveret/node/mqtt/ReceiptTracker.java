@@ -127,17 +127,20 @@ final class ReceiptTracker {
     }
 
     private void write(int packetId, @Nullable Receipt receipt, Consumer<Boolean> onDone) {
-        store.update(packetId, receipt, isDurable -> session.connection().executor().run(() -> {
-            if (!isDurable && !hasLoggedFailure) {
-                hasLoggedFailure = true;
-                LOG.warn(
-                        "MQTT connection {}: the state of a QoS 2 publish was not stored, so a resend may arrive twice."
-                                + " The session store is full, or this node has lost the session",
-                        session.connection().name());
-            }
-            onDone.accept(isDurable);
-            onWritten.run();
-        }));
+        store.update(
+                packetId,
+                receipt,
+                isDurable -> session.connection().executor().run(() -> {
+                    if (!isDurable && !hasLoggedFailure) {
+                        hasLoggedFailure = true;
+                        LOG.warn(
+                                "MQTT connection {}: the state of a QoS 2 publish was not stored, so a resend may arrive twice."
+                                        + " The session store is full, or this node has lost the session",
+                                session.connection().name());
+                    }
+                    onDone.accept(isDurable);
+                    onWritten.run();
+                }));
     }
 
     boolean isWriting() {

@@ -288,7 +288,8 @@ final class RetainedSender {
             hasEndedCursors = false;
             transfers.forEach(transfer -> transfer.cursors().removeIf(RetainedCursor::isEnded));
             transfers.stream().filter(transfer -> transfer.cursors().isEmpty()).forEach(RetainedTransfer::close);
-            transfers.removeIf(transfer -> transfer != first && transfer.cursors().isEmpty());
+            transfers.removeIf(
+                    transfer -> transfer != first && transfer.cursors().isEmpty());
         }
         if (first != null && (first.isLost() || first.cursors().isEmpty())) {
             transfers.remove().close();

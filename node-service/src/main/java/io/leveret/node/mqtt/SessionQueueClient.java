@@ -104,13 +104,14 @@ final class SessionQueueClient implements Publisher {
 
     private void findPresent(IdRangeSet ids, Consumer<IdRangeSet> onResult) {
         if (!isClosed) {
-            queue.findPresent(ids).whenComplete((present, error) -> executor.execute(() -> {
-                if (error != null) {
-                    executor.schedule(() -> findPresent(ids, onResult), RETRY_NANOS);
-                } else if (!isClosed) {
-                    onResult.accept(present);
-                }
-            }));
+            queue.findPresent(ids)
+                    .whenComplete((present, error) -> executor.execute(() -> {
+                        if (error != null) {
+                            executor.schedule(() -> findPresent(ids, onResult), RETRY_NANOS);
+                        } else if (!isClosed) {
+                            onResult.accept(present);
+                        }
+                    }));
         }
     }
 

@@ -71,8 +71,8 @@ final class SessionQueues {
     List<TopicSubscription> storedSubscriptions(DefinitionsImage image) {
         return Stream.of(0, 1)
                 .filter(qos -> isStored(image, qos))
-                .flatMap(qos -> bindings(image, qos)
-                        .map(binding -> TopicSubscription.of(binding, qos, session.options())))
+                .flatMap(qos ->
+                        bindings(image, qos).map(binding -> TopicSubscription.of(binding, qos, session.options())))
                 .toList();
     }
 

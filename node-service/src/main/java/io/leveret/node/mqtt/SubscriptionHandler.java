@@ -87,8 +87,8 @@ final class SubscriptionHandler {
     private void checkAndConsume(int qos) {
         session.withDefinitions(image -> {
             List<TopicSubscription> imported = queues.storedSubscriptions(image).stream()
-                    .filter(subscription -> Math.min(1, subscription.qos()) == qos
-                            && table.get(subscription.key()) == null)
+                    .filter(subscription ->
+                            Math.min(1, subscription.qos()) == qos && table.get(subscription.key()) == null)
                     .toList();
             session.runFirst(List.of(
                     () -> runForEach(imported, queues::checkSubscribe),
@@ -226,7 +226,10 @@ final class SubscriptionHandler {
 
     private static List<TopicSubscription> select(
             List<SubscriptionChange> changes, Predicate<SubscriptionChange> condition) {
-        return changes.stream().filter(condition).map(SubscriptionChange::subscription).toList();
+        return changes.stream()
+                .filter(condition)
+                .map(SubscriptionChange::subscription)
+                .toList();
     }
 
     private static List<TopicSubscription> shared(List<TopicSubscription> subscriptions) {

@@ -51,8 +51,7 @@ final class SubscriptionRemapper {
 
     private static CompletionStage<Void> changeAll(
             Stream<BindingDefinition> bindings, Function<BindingDefinition, CompletionStage<?>> change) {
-        return CompletableFuture.allOf(bindings.map(change)
-                .map(CompletionStage::toCompletableFuture)
-                .toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(
+                bindings.map(change).map(CompletionStage::toCompletableFuture).toArray(CompletableFuture<?>[]::new));
     }
 }

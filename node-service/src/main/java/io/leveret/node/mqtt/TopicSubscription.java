@@ -104,7 +104,9 @@ record TopicSubscription(
 
     /** Returns the {@link #key} that the subscription has in the other topic mapping. */
     String oppositeKey(MqttConfig config) {
-        return filter == null ? key() : prefix(group) + config.topics().opposite().toBindingKey(filter);
+        return filter == null
+                ? key()
+                : prefix(group) + config.topics().opposite().toBindingKey(filter);
     }
 
     private static String prefix(String group) {

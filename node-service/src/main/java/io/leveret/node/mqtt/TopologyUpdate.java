@@ -109,8 +109,10 @@ final class TopologyUpdate {
                 }));
             }
         }
-        steps.add(() -> submitAll(refused.stream().filter(Bind.class::isInstance).toList()));
-        steps.add(() -> submitAll(refused.stream().filter(Unbind.class::isInstance).toList()));
+        steps.add(
+                () -> submitAll(refused.stream().filter(Bind.class::isInstance).toList()));
+        steps.add(() ->
+                submitAll(refused.stream().filter(Unbind.class::isInstance).toList()));
         session.runFirst(steps);
     }
 

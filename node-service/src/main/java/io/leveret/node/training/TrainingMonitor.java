@@ -38,7 +38,10 @@ public final class TrainingMonitor {
         this.password = password;
         this.address = address;
         this.client = new SignedClient(
-                new ControlSignature(secret), new SystemClock()::currentTimeMillis, new SecureRandomness()::fill, false);
+                new ControlSignature(secret),
+                new SystemClock()::currentTimeMillis,
+                new SecureRandomness()::fill,
+                false);
     }
 
     void poll() throws IOException {

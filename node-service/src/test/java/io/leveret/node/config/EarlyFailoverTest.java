@@ -31,7 +31,8 @@ class EarlyFailoverTest {
         "MIRROR_DEADLINE_SECONDS=9 MIRROR_LAG_MILLIS=300 NET_TICKTIME=60 LEADER_SILENCE_MILLIS=4000, 300, 4000, true"
     })
     void timersThatAnOperatorHasSetKeepTheirMeaning(String variables, long lag, long silence, boolean elects) {
-        assertThat(with(variables)).isEqualTo(new EarlyFailover(Duration.ofMillis(lag), Duration.ofMillis(silence), elects));
+        assertThat(with(variables))
+                .isEqualTo(new EarlyFailover(Duration.ofMillis(lag), Duration.ofMillis(silence), elects));
     }
 
     @Test

@@ -68,7 +68,10 @@ abstract class ConformanceFixture extends MqttFixture {
         client.write(packet(level, request));
         for (String response : responses) {
             byte[] expected = packet(level, response);
-            assertThat(client.readBytes(expected.length)).as(request).asHexString().isEqualTo(hex(expected));
+            assertThat(client.readBytes(expected.length))
+                    .as(request)
+                    .asHexString()
+                    .isEqualTo(hex(expected));
         }
     }
 

@@ -65,8 +65,9 @@ class ExactlyOnceClusterTest extends WholeNodesTest {
     }
 
     private void awaitMirrors() {
-        await().ignoreExceptions().until(() -> List.of(QUEUE, "amq.mqtt.sessions").stream()
-                .allMatch(queue -> placement(queue).inSync().size() == 3));
+        await().ignoreExceptions()
+                .until(() -> List.of(QUEUE, "amq.mqtt.sessions").stream()
+                        .allMatch(queue -> placement(queue).inSync().size() == 3));
     }
 
     private MqttClient connect(int node, String clientId) throws IOException {

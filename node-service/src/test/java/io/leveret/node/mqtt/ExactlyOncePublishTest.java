@@ -102,7 +102,8 @@ class ExactlyOncePublishTest extends MqttFixture {
 
     @Test
     void storesIdsOfConnectionThatEndsBeforeAnyPubrec() throws Exception {
-        List<String> payloads = IntStream.range(0, 600).mapToObj(String::valueOf).toList();
+        List<String> payloads =
+                IntStream.range(0, 600).mapToObj(String::valueOf).toList();
         MqttClient client = resume(V3_1_1);
         for (int attempt = 0; attempt < 4; attempt++) {
             for (int i = 0; i < 150 * (attempt + 1); i++) {

@@ -83,8 +83,8 @@ class MqttFormatConformanceTest extends ConformanceFixture {
         assertExchange(client, level, "34 'up' ffff {}", "50 ffff");
         assertExchange(client, level, "62 ffff", "70 ffff");
         other.publish("t", "", 2);
-        String id = HexFormat.of()
-                .toHexDigits((short) client.expect(Type.PUBLISH).id());
+        String id =
+                HexFormat.of().toHexDigits((short) client.expect(Type.PUBLISH).id());
         assertExchange(client, level, "50" + id, "62" + id);
         assertExchange(client, level, "70" + id);
         assertExchange(client, level, "a2 4567 {} 't'", level == V5 ? "b0 4567 {} 00" : "b0 4567");

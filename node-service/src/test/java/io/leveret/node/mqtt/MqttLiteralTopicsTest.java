@@ -81,7 +81,12 @@ class MqttLiteralTopicsTest extends MqttFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"a.1%2E2, a/1.2, a/1.2", "a.50%, a/50%, a/50%", "a.%2A, a/*, a/*", "a.*, a/+, a/*", "a.%2e, a/%2e, a/%2e"
+    @CsvSource({
+        "a.1%2E2, a/1.2, a/1.2",
+        "a.50%, a/50%, a/50%",
+        "a.%2A, a/*, a/*",
+        "a.*, a/+, a/*",
+        "a.%2e, a/%2e, a/%2e"
     })
     void decodesTheKeysOfOtherProtocols(String key, String filter, String topic) throws Exception {
         MqttClient reader = subscriber(filter, 0);

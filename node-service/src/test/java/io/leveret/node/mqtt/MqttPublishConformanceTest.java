@@ -123,7 +123,10 @@ class MqttPublishConformanceTest extends ConformanceFixture {
                 List.of(CONTENT_TYPE.of("t".repeat(300)), CORRELATION_DATA.of("\0\377".repeat(200))),
                 List.of(USER_PROPERTY.of("z=1"), USER_PROPERTY.of("a="), USER_PROPERTY.of("=3")),
                 List.of(USER_PROPERTY.of("z=1"), USER_PROPERTY.of("a=2"), USER_PROPERTY.of("z=1")),
-                List.of(USER_PROPERTY.of("BCC=t"), USER_PROPERTY.of("x-mqtt-retain=1"), USER_PROPERTY.of("x-death=")))) {
+                List.of(
+                        USER_PROPERTY.of("BCC=t"),
+                        USER_PROPERTY.of("x-mqtt-retain=1"),
+                        USER_PROPERTY.of("x-death=")))) {
             client.subscribe("t", 1 | NO_RETAINED);
             client.publish("t", "m", 1 | RETAIN, properties.toArray(MqttProperty.Value[]::new));
             assertThat(client.receive().properties()).as("live").isEqualTo(properties);
@@ -183,7 +186,9 @@ class MqttPublishConformanceTest extends ConformanceFixture {
             client.subscribe("+", 1);
         }
         publishNumbers(client("p"), "t%03d", 4, 0);
-        assertThat(drain(two, "t")).map(message -> message.property(TOPIC_ALIAS)).containsExactly("1", "2", "", "");
+        assertThat(drain(two, "t"))
+                .map(message -> message.property(TOPIC_ALIAS))
+                .containsExactly("1", "2", "", "");
         for (MqttClient client : without) {
             assertThat(drain(client, "t"))
                     .hasSize(4)

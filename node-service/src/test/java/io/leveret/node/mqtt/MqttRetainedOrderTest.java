@@ -164,7 +164,8 @@ class MqttRetainedOrderTest extends MqttFixture {
         MqttClient monitor = client("monitor");
         for (int i = 0; i < 30; i++) {
             String topic = "status/" + i;
-            MqttClient device = socket(V5).withWill(topic, "offline", 1 | RETAIN).connect("device", true);
+            MqttClient device =
+                    socket(V5).withWill(topic, "offline", 1 | RETAIN).connect("device", true);
             device.publish(topic, "online", 1 | RETAIN);
             device.close();
             monitor.subscribe(topic, 1);

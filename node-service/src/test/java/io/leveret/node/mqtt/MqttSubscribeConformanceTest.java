@@ -112,9 +112,7 @@ class MqttSubscribeConformanceTest extends ConformanceFixture {
         assertCloses(level, PROTOCOL_ERROR, "82 0001 {} '$share/g/t' 05");
     }
 
-    @Conforms(
-            v3 = "3.10.4-1 3.10.4-2 3.10.4-5 3.10.4-6",
-            v5 = "3.10.4-1 3.10.4-2 3.10.4-5 3.10.4-6 3.11.3-1 3.11.3-2")
+    @Conforms(v3 = "3.10.4-1 3.10.4-2 3.10.4-5 3.10.4-6", v5 = "3.10.4-1 3.10.4-2 3.10.4-5 3.10.4-6 3.11.3-1 3.11.3-2")
     void removesOnlyIdenticalFilters(int level) throws Exception {
         MqttClient client = clean(level, "c");
         assertExchange(client, level, "82 0001 {} 'a/+' 01 'b/1' 01 'c' 01 'd/#' 01", "90 0001 {} 01 01 01 01");
@@ -157,7 +155,8 @@ class MqttSubscribeConformanceTest extends ConformanceFixture {
 
     @Conforms(v3 = "3.3.2-3 4.7.2-1 4.7.3-4", v5 = "3.3.2-3 4.7.2-1 4.7.3-4")
     void matchesLiveAndRetainedTopics(int level) throws Exception {
-        List<String> topics = List.of("a", "A", "a ", "a/", "/a", "/", "a/b", "a//b", "$s", "$s/b", "\u00e9", "e\u0301");
+        List<String> topics =
+                List.of("a", "A", "a ", "a/", "/a", "/", "a/b", "a//b", "$s", "$s/b", "\u00e9", "e\u0301");
         Map<String, List<String>> matches = Map.of(
                 "#", topics.stream().filter(topic -> !topic.startsWith("$")).toList(),
                 "+", List.of("a", "A", "a ", "\u00e9", "e\u0301"),

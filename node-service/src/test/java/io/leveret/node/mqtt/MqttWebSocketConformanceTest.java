@@ -99,9 +99,7 @@ class MqttWebSocketConformanceTest extends ConformanceFixture {
         page.send(packet(level, connectPacket(level, "02", "'c'")));
         assertThat(page.events.take()).matches("20..0000.*");
         byte[] publish = packet(level, "32 't' 0001 {}");
-        page.socket
-                .sendText(new String(publish, US_ASCII), true)
-                .join();
+        page.socket.sendText(new String(publish, US_ASCII), true).join();
         if (level == V5) {
             assertThat(page.events.take()).matches("e0..81.*");
         }

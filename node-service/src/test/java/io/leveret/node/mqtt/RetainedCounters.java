@@ -112,7 +112,9 @@ final class RetainedCounters implements AutoCloseable {
             int value = Integer.parseInt(message.text());
             int publisher = publisherOf(message);
             if (message.isRetained()) {
-                assertThat(retainedTopics.add(message.topic())).as("%s is new", message).isTrue();
+                assertThat(retainedTopics.add(message.topic()))
+                        .as("%s is new", message)
+                        .isTrue();
                 assertThat(value).isGreaterThanOrEqualTo(latest.getOrDefault(message.topic(), 0));
             } else {
                 assertThat(latestLive[publisher]).as("previous live value").isIn(0, value - 1);

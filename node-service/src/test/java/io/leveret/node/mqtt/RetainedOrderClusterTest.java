@@ -54,8 +54,9 @@ class RetainedOrderClusterTest extends WholeNodesTest {
         first.awaitMembers("a", "b", "c");
         await().until(() -> nodes.stream().allMatch(node -> node.store().image().isEnabled(Feature.MQTT_SESSIONS)));
         connect(0, "first").disconnect();
-        await().ignoreExceptions().until(() -> List.of("amq.mqtt.retained", "amq.mqtt.sessions").stream()
-                .allMatch(queue -> placement(queue).inSync().size() == 3));
+        await().ignoreExceptions()
+                .until(() -> List.of("amq.mqtt.retained", "amq.mqtt.sessions").stream()
+                        .allMatch(queue -> placement(queue).inSync().size() == 3));
     }
 
     @AfterEach

@@ -82,14 +82,15 @@ class SessionDeliveriesClusterTest extends WholeNodesTest {
 
     private void awaitQueue(long ready, long unacked) {
         QueueName name = QueueName.of("/", QUEUE);
-        await().ignoreExceptions().untilAsserted(() -> assertThat(BrokerProbe.of(nodes.get(0).process)
-                        .queues()
-                        .find(name)
-                        .counts()
-                        .toCompletableFuture()
-                        .join())
-                .extracting(QueueCounts::ready, QueueCounts::unacked)
-                .containsExactly(ready, unacked));
+        await().ignoreExceptions()
+                .untilAsserted(() -> assertThat(BrokerProbe.of(nodes.get(0).process)
+                                .queues()
+                                .find(name)
+                                .counts()
+                                .toCompletableFuture()
+                                .join())
+                        .extracting(QueueCounts::ready, QueueCounts::unacked)
+                        .containsExactly(ready, unacked));
     }
 
     private static void assertResent(MqttClient client, List<MqttPacket> originals) throws IOException {

@@ -65,8 +65,20 @@ class SessionDeliveriesTest extends MqttFixture {
     /** The steps are: PUBLISH received, PUBREC sent, PUBREL received, PUBCOMP sent. */
     @ParameterizedTest
     @CsvSource({
-        "4,1,false", "4,2,false", "4,3,false", "4,4,false", "5,1,false", "5,2,false", "5,3,false", "5,4,false",
-        "4,1,true", "4,3,true", "5,1,true", "5,2,true", "5,3,true", "5,4,true"
+        "4,1,false",
+        "4,2,false",
+        "4,3,false",
+        "4,4,false",
+        "5,1,false",
+        "5,2,false",
+        "5,3,false",
+        "5,4,false",
+        "4,1,true",
+        "4,3,true",
+        "5,1,true",
+        "5,2,true",
+        "5,3,true",
+        "5,4,true"
     })
     void qos2ContinuesAfterEachStep(int level, int steps, boolean isRetained) throws Exception {
         MqttClient first = resume(level);

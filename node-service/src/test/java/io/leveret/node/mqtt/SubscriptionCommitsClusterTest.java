@@ -110,8 +110,9 @@ class SubscriptionCommitsClusterTest extends WholeNodesTest {
     private void assertCommandsAtMost(int count) {
         assertThat(commands.size()).isBetween(1, count);
         assertThat(commands)
-                .allMatch(delta -> delta.bindingsAdded().size() + delta.bindingsRemoved().size()
-                        <= TopologyUpdate.MAX_CHANGES_PER_COMMAND);
+                .allMatch(delta ->
+                        delta.bindingsAdded().size() + delta.bindingsRemoved().size()
+                                <= TopologyUpdate.MAX_CHANGES_PER_COMMAND);
         commands.clear();
     }
 

@@ -4,9 +4,9 @@ import io.leveret.node.bridge.BridgeManager;
 import io.leveret.node.broker.vhost.QueueDirectory;
 import io.leveret.node.broker.vhost.VirtualHosts;
 import io.leveret.node.cluster.metadata.MetadataStore;
+import io.leveret.node.cluster.replication.context.IndexMemory;
 import io.leveret.node.control.definitions.LocalDefinitions;
 import io.leveret.node.control.spi.ListenerControl;
-import io.leveret.node.cluster.replication.context.IndexMemory;
 import io.leveret.node.runtime.MessagePool;
 import java.util.Objects;
 

@@ -99,9 +99,10 @@ final class ExactlyOnceHistory {
 
     synchronized String summary(Collection<Outage> outages) {
         Set<Report> repeated = new HashSet<>();
-        inboxes.values().forEach(copies -> copies.keySet().stream()
-                .filter(report -> copies.get(report) > 1)
-                .forEach(repeated::add));
+        inboxes.values()
+                .forEach(copies -> copies.keySet().stream()
+                        .filter(report -> copies.get(report) > 1)
+                        .forEach(repeated::add));
         List<Report> exposed = failedAttempts.keySet().stream()
                 .filter(report -> exposures(report, outages) > 0)
                 .toList();

@@ -49,7 +49,8 @@ class ExactlyOnceHistoryTest {
     void countsOneDuplicatePerExposedAttempt() {
         history.onResent(FIRST, 1, 90, 110);
         assertThat(deliver(FIRST, SECOND, FIRST)).isEmpty();
-        assertThat(history.summary(OUTAGES)).endsWith("1 of them after an outage of their node, of which 1 arrived twice");
+        assertThat(history.summary(OUTAGES))
+                .endsWith("1 of them after an outage of their node, of which 1 arrived twice");
         assertThat(deliver(FIRST)).containsExactly(DUPLICATE);
     }
 }

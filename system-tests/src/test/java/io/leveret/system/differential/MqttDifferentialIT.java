@@ -95,10 +95,12 @@ class MqttDifferentialIT {
         Mosquitto mosquitto = stopLater(startMosquitto(leveret));
         MqttDifferences differences = MqttDifferences.read(MOSQUITTO);
         return select(MqttInterruption.Plan.all().stream()
-                .map(plan -> dynamicTest(plan.name(), () -> assertThat(
-                                differences.mask(plan.name(), MqttInterruption.run(leveret.mqttPort(1), plan)))
-                        .as(plan.name())
-                        .isEqualTo(differences.mask(plan.name(), MqttInterruption.run(mosquitto.port(), plan))))));
+                .map(plan -> dynamicTest(
+                        plan.name(),
+                        () -> assertThat(differences.mask(plan.name(), MqttInterruption.run(leveret.mqttPort(1), plan)))
+                                .as(plan.name())
+                                .isEqualTo(
+                                        differences.mask(plan.name(), MqttInterruption.run(mosquitto.port(), plan))))));
     }
 
     @ParameterizedTest

@@ -306,7 +306,8 @@ final class MqttInterruption implements AutoCloseable {
     }
 
     private void record(String phase, MqttPacket packet) {
-        boolean isKnown = deliveryId != 0 && (packet.type() == Type.PUBREL || packet.topic().equals(topic));
+        boolean isKnown = deliveryId != 0
+                && (packet.type() == Type.PUBREL || packet.topic().equals(topic));
         String id = !isKnown ? "" : packet.id() == deliveryId ? " same-id" : " new-id";
         String details = switch (packet.type()) {
             case PUBLISH ->

@@ -85,7 +85,8 @@ final class MqttProgram {
         connections.put(id, connection);
         List<String> steps = new ArrayList<>();
         if (random.nextBoolean()) {
-            steps.add(id + " will " + id + "/will " + payload() + " " + publishOptions() + messageProperties(connection));
+            steps.add(
+                    id + " will " + id + "/will " + payload() + " " + publishOptions() + messageProperties(connection));
         }
         steps.add(id + " connect " + level + (isClean ? " clean" : " resume")
                 + (connection.isV5
@@ -128,8 +129,8 @@ final class MqttProgram {
             topic = connection.hasAlias && random.nextBoolean() ? "''" : topic;
             connection.hasAlias = true;
         }
-        return "publish " + topic + " " + (random.nextInt(10) == 0 ? "''" : payload()) + " " + publishOptions()
-                + alias + messageProperties(connection);
+        return "publish " + topic + " " + (random.nextInt(10) == 0 ? "''" : payload()) + " " + publishOptions() + alias
+                + messageProperties(connection);
     }
 
     private int publishOptions() {

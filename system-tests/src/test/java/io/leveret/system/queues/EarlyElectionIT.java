@@ -106,7 +106,10 @@ class EarlyElectionIT {
     private List<String> elections() throws IOException {
         List<String> lines = new ArrayList<>();
         for (int node : followers) {
-            log(node).lines().filter(line -> line.contains("a majority of the voters")).forEach(lines::add);
+            log(node)
+                    .lines()
+                    .filter(line -> line.contains("a majority of the voters"))
+                    .forEach(lines::add);
         }
         return lines;
     }

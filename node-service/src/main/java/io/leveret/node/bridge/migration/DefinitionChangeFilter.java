@@ -60,7 +60,9 @@ public final class DefinitionChangeFilter {
     /** Returns a cluster's objects of a kind, in the form in which they are compared and copied. */
     private List<JsonNode> objects(JsonNode definitions, String kind) {
         Stream<JsonNode> objects = definitions.path(kind).valueStream();
-        return (isReverse && kind.equals(BINDINGS) ? objects.map(DefinitionChangeFilter::withoutMqttArguments) : objects)
+        return (isReverse && kind.equals(BINDINGS)
+                        ? objects.map(DefinitionChangeFilter::withoutMqttArguments)
+                        : objects)
                 .toList();
     }
 

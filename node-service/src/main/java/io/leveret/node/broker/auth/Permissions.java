@@ -101,7 +101,8 @@ public final class Permissions {
             }
             ClientTopic cached = clientTopic;
             if (cached == null || !cached.topic.equals(topic) || !cached.clientId.equals(check.clientId())) {
-                cached = new ClientTopic(topic, check.clientId(), new CompiledTopic(topic, check.clientId(), mqttEscaper));
+                cached = new ClientTopic(
+                        topic, check.clientId(), new CompiledTopic(topic, check.clientId(), mqttEscaper));
                 clientTopic = cached;
             }
             return cached.compiled.allows(check.permission(), check.routingKey());

@@ -60,8 +60,9 @@ public record TopicMapping(boolean isEnabled, String exchange, boolean isSparkpl
         if (!isLiteral) {
             return level;
         }
-        String text =
-                level.indexOf('%') < 0 ? level : AMBIGUOUS_PERCENT.matcher(level).replaceAll("%25");
+        String text = level.indexOf('%') < 0
+                ? level
+                : AMBIGUOUS_PERCENT.matcher(level).replaceAll("%25");
         return text.replace(".", "%2E").replace("*", "%2A");
     }
 

@@ -113,7 +113,8 @@ public final class MqttService implements SessionStore, RetainedStore {
 
     /** Completes when this node's stop cannot leave another node's QoS 2 publishes without their receipts. */
     public CompletionStage<?> prepareStop() {
-        return context.storesSessions() && !ConnectionEpochs.active(context.store().cluster()).isEmpty()
+        return context.storesSessions()
+                        && !ConnectionEpochs.active(context.store().cluster()).isEmpty()
                 ? stopBarrier.announce()
                 : CompletableFuture.completedFuture(null);
     }

@@ -76,8 +76,7 @@ final class RetainedScanner {
     }
 
     static CompletionStage<ByteBuffer> read(CompactedQueue queue, MqttRequest.ReadSnapshot request) {
-        RetainedScanner scanner =
-                new RetainedScanner(queue, request.maxCount(), request.maxBytes(), Integer.MAX_VALUE);
+        RetainedScanner scanner = new RetainedScanner(queue, request.maxCount(), request.maxBytes(), Integer.MAX_VALUE);
         KeySnapshots.Id snapshot = request.snapshot();
         return snapshot == null ? scanner.openSnapshot(request) : scanner.continueSnapshot(snapshot, request);
     }

@@ -282,9 +282,7 @@ final class SessionCoordinator {
         long overdueMillis = now() - session.expiresAtMillis();
         return Math.min(
                 millis,
-                overdueMillis < 0
-                        ? session.expiresAtMillis()
-                        : now() + Math.min(overdueMillis, MAX_QUEUE_POLL_MILLIS));
+                overdueMillis < 0 ? session.expiresAtMillis() : now() + Math.min(overdueMillis, MAX_QUEUE_POLL_MILLIS));
     }
 
     private void startReviews() {

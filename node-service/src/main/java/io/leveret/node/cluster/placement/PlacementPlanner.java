@@ -87,7 +87,8 @@ public final class PlacementPlanner {
     /** Chooses among the missing replicas. If no mirror will remain, the first new one becomes the successor. */
     private static PlacementStep.Add nextAddition(
             PlannedLoads loads, QueuePlacement queue, NodeName leader, DesiredPlacement desired) {
-        NodeName finalLeader = desired.includes(leader) ? leader : desired.nodes().get(0);
+        NodeName finalLeader =
+                desired.includes(leader) ? leader : desired.nodes().get(0);
         if (queue.replica(finalLeader) == null) {
             return new PlacementStep.Add(finalLeader, null);
         }

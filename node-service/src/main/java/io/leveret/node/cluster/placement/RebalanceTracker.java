@@ -20,7 +20,6 @@ public final class RebalanceTracker {
     /** Whether the last steps have an unknown outcome, for example because the cluster lost its majority. */
     volatile boolean isInterrupted;
 
-
     private final RebalancePlanner.Plan plan;
     private volatile Map<Long, NodeName> targetLeaders;
 
@@ -58,13 +57,7 @@ public final class RebalanceTracker {
             notes.add("The rebalance was interrupted, so a failover may not spread the leaders evenly. Run it again.");
         }
         return new RebalanceProgress(
-                targets.size(),
-                moved,
-                isFinished,
-                plan.replicaMoves().size(),
-                replicasMoved.get(),
-                notes,
-                isCancelled);
+                targets.size(), moved, isFinished, plan.replicaMoves().size(), replicasMoved.get(), notes, isCancelled);
     }
 
     /** Whether the queue has its target leader, or has been deleted. */

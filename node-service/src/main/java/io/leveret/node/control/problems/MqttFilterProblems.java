@@ -36,7 +36,8 @@ public record MqttFilterProblems(TopicMapping topics, Supplier<DefinitionsImage>
         String evidence = "Its filter '" + TopicMapping.filterOf(binding) + "' has the binding key '"
                 + binding.bindingKey() + "', from the other value of LEVERET_MQTT_LITERAL_TOPICS. ";
         if (current.equals(binding)) {
-            return Finding.ofQueue(ProblemKind.MQTT_FILTERS_OUTDATED, queue, evidence + "The new key would be too long.")
+            return Finding.ofQueue(
+                            ProblemKind.MQTT_FILTERS_OUTDATED, queue, evidence + "The new key would be too long.")
                     .nextStep(NextStep.of("Give the client a shorter filter, and remove this binding."));
         } else if (image.hasBinding(current)) {
             return Finding.ofQueue(ProblemKind.MQTT_FILTERS_OUTDATED, queue, evidence + "It also has the new key.")

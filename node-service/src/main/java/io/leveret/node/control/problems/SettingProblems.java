@@ -14,11 +14,12 @@ final class SettingProblems {
 
     static List<Finding> find(Map<NodeName, NodeFindings> responses) {
         Map<String, Map<String, List<String>>> nodesByValueBySetting = new TreeMap<>();
-        new TreeMap<>(responses).forEach((node, findings) -> findings.settings().forEach((setting, value) ->
-                nodesByValueBySetting
-                        .computeIfAbsent(setting, key -> new TreeMap<>())
-                        .computeIfAbsent(value, key -> new ArrayList<>())
-                        .add(node.value())));
+        new TreeMap<>(responses)
+                .forEach((node, findings) -> findings.settings()
+                        .forEach((setting, value) -> nodesByValueBySetting
+                                .computeIfAbsent(setting, key -> new TreeMap<>())
+                                .computeIfAbsent(value, key -> new ArrayList<>())
+                                .add(node.value())));
         String evidence = nodesByValueBySetting.entrySet().stream()
                 .filter(setting -> setting.getValue().size() > 1)
                 .map(setting -> describe(setting.getKey(), setting.getValue()))

@@ -27,7 +27,8 @@ public final class ElectionLinks implements ElectionPeers {
     private final boolean isEnabled;
 
     /** Must be created before the transport starts. If it is not enabled, this node neither polls nor agrees. */
-    public ElectionLinks(RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, boolean isEnabled) {
+    public ElectionLinks(
+            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, boolean isEnabled) {
         this.isEnabled = isEnabled;
         this.store = store;
         this.transport = transport;

@@ -27,7 +27,8 @@ class SnapshotRequestsTest {
     void keepsItsFormat() {
         List<Range> ranges = List.of(new Range("#", Range.START), new Range("a.*", "a.b"));
         assertFormat(
-                new MqttRequest.ReadSnapshot(VHOST, null, ranges, 5, 6), "0a 012f 00 02 0123 00 03612e2a 03612e62 05 06");
+                new MqttRequest.ReadSnapshot(VHOST, null, ranges, 5, 6),
+                "0a 012f 00 02 0123 00 03612e2a 03612e62 05 06");
         assertFormat(new MqttRequest.ReadSnapshot(VHOST, SNAPSHOT, List.of(), 5, 6), "0a 012f 040203 00 05 06");
         assertFormat(new MqttRequest.CloseSnapshot(VHOST, SNAPSHOT), "0b 012f 040203");
         assertFormat(new MqttRequest.FlushRouting(), "0c");

@@ -145,7 +145,8 @@ class MqttStoreClusterTest {
         Client client = new Client("b", "sensor").opened();
         client.retain("t.1", "old").join();
         RetainedReader reader = client.session.newRetainedReader();
-        client.call(() -> reader.open(List.of(new Range("t.*", Range.START)), 0)).join();
+        client.call(() -> reader.open(List.of(new Range("t.*", Range.START)), 0))
+                .join();
         client.retain("t.1", "").join();
         client.retain("t.2", "new").join();
 

@@ -160,7 +160,8 @@ class SuccessorSpreadTest {
             image.otherLiveNodes(n(failed)).forEach(node -> shares.put(node, 0));
             image.placements().values().stream()
                     .filter(queue -> queue.isLedBy(n(failed)))
-                    .forEach(queue -> shares.merge(after.placement(queue.queue()).leader(), 1, Integer::sum));
+                    .forEach(
+                            queue -> shares.merge(after.placement(queue.queue()).leader(), 1, Integer::sum));
             return new ArrayList<>(shares.values());
         }
 

@@ -59,7 +59,8 @@ class ElectionPollTest {
 
         @Override
         public ElectionPeers.Activity probe(NodeName leader) {
-            return new ElectionPeers.Activity(hearsLink ? ++reads : reads, isLinkStalled ? 0 : ++probes, roundTripNanos);
+            return new ElectionPeers.Activity(
+                    hearsLink ? ++reads : reads, isLinkStalled ? 0 : ++probes, roundTripNanos);
         }
 
         @Override

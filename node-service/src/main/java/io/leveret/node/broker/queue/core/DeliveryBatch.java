@@ -77,7 +77,8 @@ final class DeliveryBatch implements Runnable {
                 subscriber.onMessageId(
                         Math.abs(number), ids.get(idOffset), ids.get(idOffset + 1), ids.get(idOffset + 2));
             }
-            subscriber.deliver(Math.abs(number), inlineIds == null ? null : inlineIds.get(i), messages.get(i), number < 0);
+            subscriber.deliver(
+                    Math.abs(number), inlineIds == null ? null : inlineIds.get(i), messages.get(i), number < 0);
         }
         subscriber.executor().handOver(queueExecutor, () -> onDelivered.accept(this));
     }
