@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class QueueReplicator {
     private static final int MAX_DEFERRED_REMOVALS = 8;
+    private static final long NOT_FAILING = Long.MAX_VALUE;
 
     /**
      * Ids of messages to remove from the passive queue once the other queues have caught up.
@@ -59,8 +60,14 @@ final class QueueReplicator {
     private MessageId syncedUpToId;
     private long removedUntil;
     private long removalsSentUntil;
+
+    /** The last refusal. Only a stored batch clears it, because a queue whose pulls fail can still be compared. */
     private @Nullable String error;
-    private long failingSince;
+
+    /** The time of the first refusal since the copy last advanced or was up to date. */
+    private long failingSince = NOT_FAILING;
+
+    private boolean isLastRequestRefused;
 
     /** @param syncedUntil the time up to which the passive queue is known to be complete, or 0 if never */
     QueueReplicator(String name, long syncedUntil, MessageId syncedUpToId, LongSupplier sessionIds) {
@@ -186,10 +193,15 @@ final class QueueReplicator {
             fail(response, "here", now);
             return 0;
         }
-        error = null;
+        isLastRequestRefused = false;
         removedUntil = Math.max(removedUntil, removalsSentUntil);
         if (batch == null) {
             return 0;
+        }
+        error = null;
+        // A batch may be empty only because other queues have used the round's budget.
+        if (!batch.fragments().isEmpty() || batch.sentUpTo().equals(batch.committed())) {
+            failingSince = NOT_FAILING;
         }
         activeStatus = batch.status();
         if (batch.sentUpTo().equals(batch.committed())) {
@@ -239,12 +251,13 @@ final class QueueReplicator {
     private void recordError(QueueCopyResponse response, String location, long now) {
         lastServedAt = now;
         if (response instanceof QueueCopyResponse.Refused refused) {
-            failingSince = error == null ? now : failingSince;
+            isLastRequestRefused = true;
+            failingSince = Math.min(failingSince, now);
             error = location + " " + refused.reason();
         }
     }
 
-    /** Returns whether every replication round for this queue has failed since the given time. */
+    /** Returns whether this queue is failing, and has made no progress since it failed at or before the given time. */
     boolean isFailingSince(long millis) {
         return error != null && failingSince <= millis;
     }
@@ -263,7 +276,7 @@ final class QueueReplicator {
 
     /** Returns whether there is work for the next round even without new events. */
     boolean isBehind() {
-        return error == null && (activeStatus == null || nextSyncPoint != null);
+        return !isLastRequestRefused && (activeStatus == null || nextSyncPoint != null);
     }
 
     CopyProgress progress() {

@@ -9,12 +9,14 @@ import io.leveret.node.broker.queue.core.LiveMessage;
 import io.leveret.node.cluster.replication.core.FixedDefinitions;
 import io.leveret.node.cluster.replication.core.MessageCopy;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,6 +27,9 @@ class VhostReplicatorTest {
 
     /** What the active side answers next, by queue; otherwise it has no news. */
     private final Map<String, QueueCopyResponse> news = new HashMap<>();
+
+    /** The next responses to pulls of the target. */
+    private final Queue<QueueCopyResponse> targetPulls = new ArrayDeque<>();
 
     private final Set<String> queues = new HashSet<>(Set.of("source", "target"));
     private final List<String> changes = new ArrayList<>();
@@ -68,6 +73,11 @@ class VhostReplicatorTest {
         }
 
         private QueueCopyResponse answer(QueueCopyRequest.Addressed addressed) {
+            if (addressed.request() instanceof QueueCopyRequest.Pull
+                    && addressed.queue().equals("target")
+                    && !targetPulls.isEmpty()) {
+                return targetPulls.remove();
+            }
             QueueCopyResponse usual = addressed.request() instanceof QueueCopyRequest.Compare
                     ? new QueueCopyResponse.Compared(
                             MessageId.ZERO, new IdRangeSet(), new IdRangeSet(), new IdRangeSet())
@@ -261,5 +271,34 @@ class VhostReplicatorTest {
         }
 
         assertThat(copy.syncedUntilMillis()).as("the lag still counts it").isLessThan(now - 39_000);
+    }
+
+    @Test
+    void aQueueThatIsComparedButNeverPulledCountsAsFailing() throws IOException {
+        for (int round = 0; round < 400; round++) {
+            assertThat(changes.isEmpty()).as("round %d", round).isEqualTo(round <= 300);
+            targetPulls.add(new QueueCopyResponse.Refused("it has a binary key"));
+            rounds(1);
+            assertThat(copy.progress()).anyMatch(progress -> progress.error() != null);
+        }
+
+        targetPulls.clear();
+        rounds(2);
+
+        assertThat(copy.progress()).allMatch(progress -> progress.error() == null);
+    }
+
+    @Test
+    void aBatchWithoutBudgetDoesNotRestartTheFailureTimer() throws IOException {
+        QueueCopyResponse.QueueStatus status = new QueueCopyResponse.QueueStatus(1, 1, QueueMode.SERVING);
+        for (int i = 0; i < 200; i++) {
+            targetPulls.add(new QueueCopyResponse.Refused("it has a binary key"));
+            targetPulls.add(new QueueCopyResponse.Batch(
+                    List.of(), new IdRangeSet(), new IdRangeSet(), ID, ID.next(), status, List.of()));
+        }
+
+        rounds(400);
+
+        assertThat(changes).containsExactly("removed from source");
     }
 }
