@@ -201,6 +201,14 @@ final class InMemoryTransport implements PeerTransport {
         }
 
         @Override
+        public boolean hasReserve() {
+            return false;
+        }
+
+        @Override
+        public void useReserve(long bytes) {}
+
+        @Override
         public void release(TrafficClass trafficClass, int bytes) {}
     }
 

@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  *   is it open? (number, key)   ──►   1 or 0
  * </pre>
  *
- * While an inter-node link has no flow-control credit, replies are queued in order. Their number is limited by the
- * publishing connection's limit on unconfirmed publishes. When a link closes, its queued replies are dropped.
+ * While an inter-node link has no flow-control credit, small replies use its reserve, and others are queued in order.
+ * Their number is limited by the publishing connection's limit on unconfirmed publishes. When a link closes, its queued
+ * replies are dropped.
  */
 public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListener {
     private static final long QUERY_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -102,13 +103,25 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         }
         Route route = new Route(link, publisher.executor());
         PendingReply reply = new PendingReply(publisher, number, to, message);
-        if (link.isWritable(TrafficClass.CLIENT) && !pending.containsKey(route)) {
+        if (!pending.containsKey(route) && tryAdmit(link, message)) {
             send(route, reply);
         } else {
             pending.computeIfAbsent(route, key -> new ArrayDeque<>()).add(reply);
             // The link may have become writable, or closed, before the reply was queued.
             drain(route);
         }
+    }
+
+    /** Returns whether the message may be sent now. If the link is full, charges it to the reserve. */
+    private static boolean tryAdmit(PeerLink link, Message message) {
+        if (link.isWritable(TrafficClass.CLIENT)) {
+            return true;
+        }
+        boolean fitsReserve = message.memoryBytes() <= PeerConsumer.MAX_SPARSE_BYTES && link.hasReserve();
+        if (fitsReserve) {
+            link.useReserve(message.memoryBytes());
+        }
+        return fitsReserve;
     }
 
     private static void send(Route route, PendingReply reply) {
@@ -134,7 +147,7 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
             if (!route.link().isOpen()) {
                 PendingReply dropped = queue.remove();
                 dropped.publisher().onPublishResult(dropped.number(), PublishOutcome.CONFIRMED);
-            } else if (route.link().isWritable(TrafficClass.CLIENT)) {
+            } else if (tryAdmit(route.link(), queue.element().message())) {
                 send(route, queue.remove());
             } else {
                 return;

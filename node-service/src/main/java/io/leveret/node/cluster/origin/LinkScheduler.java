@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Shares an inter-node link's flow-control credit fairly among the consumers that are waiting for it. Each round
  * resumes all sparse consumers (those with little to send), plus the least recently served of the rest. Rounds repeat
- * as long as the link stays writable.
+ * as long as the link stays writable. While it is full but has a reserve, only sparse consumers are resumed.
  *
  * <p>The credit may be gone before a resumed consumer can send, for example while it reads from disk. So each round
  * allows one message beyond the credit: the <em>overdraft</em>. Unused overdrafts do not accumulate.
@@ -29,6 +29,7 @@ final class LinkScheduler {
     private record Entry(Waiter waiter, boolean isSparse, long ticket) {}
 
     private final BooleanSupplier isWritable;
+    private final BooleanSupplier hasReserve;
     private final AtomicLong lastTicket = new AtomicLong();
     private final PriorityQueue<Entry> waiters = new PriorityQueue<>(
             Comparator.<Entry, Boolean>comparing(entry -> !entry.isSparse()).thenComparingLong(Entry::ticket));
@@ -36,8 +37,9 @@ final class LinkScheduler {
     private int runningTurns;
     private volatile boolean hasOverdraft;
 
-    LinkScheduler(BooleanSupplier isWritable) {
+    LinkScheduler(BooleanSupplier isWritable, BooleanSupplier hasReserve) {
         this.isWritable = isWritable;
+        this.hasReserve = hasReserve;
     }
 
     /** Returns a ticket for the last place in line. A consumer keeps its ticket until it has sent something. */
@@ -75,16 +77,23 @@ final class LinkScheduler {
     }
 
     private synchronized List<Waiter> pollNext() {
-        if (runningTurns > 0 || waiters.isEmpty() || !isWritable.getAsBoolean()) {
+        if (runningTurns > 0 || waiters.isEmpty()) {
+            return List.of();
+        }
+        boolean hasCredit = isWritable.getAsBoolean();
+        if (!hasCredit && !hasReserve.getAsBoolean()) {
             return List.of();
         }
         List<Waiter> next = new ArrayList<>();
-        Entry entry;
-        do {
-            entry = waiters.remove();
-            next.add(entry.waiter());
-        } while (entry.isSparse() && !waiters.isEmpty());
-        hasOverdraft = true;
+        while (!waiters.isEmpty() && waiters.element().isSparse()) {
+            next.add(waiters.remove().waiter());
+        }
+        if (hasCredit && !waiters.isEmpty()) {
+            next.add(waiters.remove().waiter());
+        }
+        if (hasCredit) {
+            hasOverdraft = true;
+        }
         runningTurns = next.size();
         return next;
     }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * pause while the link has no credit, until the {@link LinkScheduler} resumes them. Owned by the queue's executor.
  */
 final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
-    /** A consumer with at most this many bytes to send per turn is "sparse", and gets priority on the link. */
-    private static final long MAX_SPARSE_BYTES = 64 << 10;
+    /** A consumer with at most this many bytes to send per turn is "sparse", and may use the link's reserve. */
+    static final long MAX_SPARSE_BYTES = 64 << 10;
 
     private final LocalReplica replica;
     private final long epoch;
@@ -45,6 +45,7 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     /** Whether the consumer may send one message even if the link is full, as it has sent nothing in this turn. */
     private boolean mayOverdraw;
 
+    private boolean needsReserve;
     private long ticket;
     /** Bytes sent since the consumer last took a ticket from the {@link LinkScheduler}. */
     private long sentBytes;
@@ -232,7 +233,10 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
      */
     @Override
     public boolean isWritable() {
-        if (!isWaiting && !(mayOverdraw && scheduler.hasOverdraft()) && !link.isWritable(TrafficClass.CLIENT)) {
+        needsReserve =
+                !isWaiting && !(mayOverdraw && scheduler.hasOverdraft()) && !link.isWritable(TrafficClass.CLIENT);
+        if (needsReserve && !(link.hasReserve() && isSparse())) {
+            needsReserve = false;
             waitForCredit(isSparse());
         }
         return !isWaiting;
@@ -265,7 +269,9 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
 
     @Override
     public void deliver(long number, @Nullable MessageId id, Message message, boolean isRedelivered) {
-        if (mayOverdraw && !link.isWritable(TrafficClass.CLIENT)) {
+        if (needsReserve) {
+            link.useReserve(message.memoryBytes());
+        } else if (mayOverdraw && !link.isWritable(TrafficClass.CLIENT)) {
             scheduler.useOverdraft();
         }
         mayOverdraw = false;

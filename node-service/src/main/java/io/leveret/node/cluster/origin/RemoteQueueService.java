@@ -179,7 +179,8 @@ final class RemoteQueueService implements PeerService, PeerListener {
         }
         ConsumerKey key = new ConsumerKey(link.number(), session);
         LinkScheduler scheduler = schedulers.computeIfAbsent(
-                link.number(), number -> new LinkScheduler(() -> link.isWritable(TrafficClass.CLIENT)));
+                link.number(),
+                number -> new LinkScheduler(() -> link.isWritable(TrafficClass.CLIENT), link::hasReserve));
         PeerConsumer consumer = new PeerConsumer(replica, epoch, link, scheduler, session, request, needsInlineIds);
         consumers.put(key, consumer);
         runAndRelease(link, credit, replica.executor(), () -> {

@@ -2,6 +2,7 @@ package io.leveret.node.cluster.peer;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -10,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Queues a link's frames until the peer grants flow-control credit and the socket has capacity. The traffic classes and
  * the current {@link ChunkedTransfer} take turns of about one chunk each, so none starves the others.
  *
- * <p>Owned by the link's executor, except for {@link #charge} and {@link #isFull}. The link limits the backlog with
- * {@link #exceedsLimit}.
+ * <p>Owned by the link's executor, except for {@link #charge}, {@link #isFull} and the reserve. The link limits the
+ * backlog with {@link #exceedsLimit}.
  */
 final class CreditQueues {
     private static final TrafficClass[] CLASSES = TrafficClass.values();
@@ -20,6 +21,12 @@ final class CreditQueues {
 
     /** The backlog may hold this many maximum-size messages: one from each of three nodes, plus some slack. */
     private static final int MAX_OVERSIZED_MESSAGES = 4;
+
+    /** See {@link PeerLink#hasReserve}. */
+    static final int MAX_RESERVE_BYTES = 1 << 20;
+
+    /** Only this fraction of the returned credit refills the reserve, so that a full window still drains. */
+    private static final int RESERVE_DIVISOR = 4;
 
     /** The turn of the transfer, which follows those of the traffic classes. */
     private static final int TRANSFER_TURN = TrafficClass.COUNT;
@@ -35,6 +42,7 @@ final class CreditQueues {
     private final AtomicLongArray chargedBytes = new AtomicLongArray(TrafficClass.COUNT);
 
     private final AtomicInteger filledMask = new AtomicInteger();
+    private final AtomicLong reserveBytes = new AtomicLong(MAX_RESERVE_BYTES);
 
     private @Nullable ChunkedTransfer transfer;
     private long nextBatch;
@@ -62,6 +70,14 @@ final class CreditQueues {
     boolean isFull(TrafficClass trafficClass) {
         return chargedBytes.get(trafficClass.ordinal()) >= trafficClass.windowBytes
                 || (trafficClass == TrafficClass.BACKFILL && isFull(TrafficClass.LIVE));
+    }
+
+    boolean hasReserve() {
+        return reserveBytes.get() > 0;
+    }
+
+    void useReserve(long bytes) {
+        reserveBytes.addAndGet(-bytes);
     }
 
     /** Returns a bit mask of the traffic classes whose flow-control window is full. */
@@ -158,6 +174,9 @@ final class CreditQueues {
         }
         inFlightBytes[classIndex] -= bytes;
         chargedBytes.addAndGet(classIndex, -bytes);
+        if (classIndex == TrafficClass.CLIENT.ordinal()) {
+            reserveBytes.updateAndGet(reserve -> Math.min(MAX_RESERVE_BYTES, reserve + bytes / RESERVE_DIVISOR));
+        }
         return true;
     }
 

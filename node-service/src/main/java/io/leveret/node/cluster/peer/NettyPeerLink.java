@@ -341,6 +341,16 @@ final class NettyPeerLink implements PeerLink {
         return isOpen && (blockedMask & 1 << trafficClass.ordinal()) == 0 && !queues.isFull(trafficClass);
     }
 
+    @Override
+    public boolean hasReserve() {
+        return isConnected() && queues.hasReserve();
+    }
+
+    @Override
+    public void useReserve(long bytes) {
+        queues.useReserve(bytes);
+    }
+
     long receivedBytes() {
         return reader.receivedBytes();
     }
@@ -392,6 +402,9 @@ final class NettyPeerLink implements PeerLink {
             hasProgressSinceTick = true;
             if (queues.release(payload.get(), payload.getLong())) {
                 writeQueued();
+                if (hasReserve() && !isWritable(TrafficClass.CLIENT)) {
+                    services.listeners().forEach(listener -> listener.onWritable(this, TrafficClass.CLIENT));
+                }
             } else {
                 close("protocol error: the peer returned more credit than was in use");
             }

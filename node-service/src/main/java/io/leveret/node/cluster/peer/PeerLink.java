@@ -60,6 +60,14 @@ public interface PeerLink {
      */
     boolean isWritable(TrafficClass trafficClass);
 
+    /**
+     * Returns whether a sender with little to send may send a {@link TrafficClass#CLIENT} frame even if that class is
+     * not writable. It must then call {@link #useReserve}. The peer's credit refills the reserve.
+     */
+    boolean hasReserve();
+
+    void useReserve(long bytes);
+
     /** Returns flow-control credit to the peer for handled frames. See {@link PeerService#releasesCreditManually}. */
     void release(TrafficClass trafficClass, int bytes);
 

@@ -22,8 +22,8 @@ public interface PeerOutbox {
     void sendShared(TrafficClass trafficClass, PeerServiceId service, byte[] body, ByteBuffer... buffers);
 
     /**
-     * Returns a view whose frames belong to a stream. They may overtake a large frame of another stream, and the frames
-     * that wait for it. Other frames belong to their service's {@link PeerServiceId#defaultStream}.
+     * Returns a view whose frames belong to a stream. They may overtake a large frame or a backlog of other
+     * streams. Other frames belong to their service's {@link PeerServiceId#defaultStream}.
      *
      * @param stream a queue's incarnation, or a service's default stream
      */

@@ -3,7 +3,6 @@ package io.leveret.node.cluster.peer;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,13 +78,6 @@ final class Segment {
 
     long firstStream() {
         return runs.get(0).stream;
-    }
-
-    /** Whether this segment may be sent before earlier frames of the given streams. */
-    boolean mayOvertake(Set<Long> streams) {
-        return streams.isEmpty()
-                || (!streams.contains(ALL_STREAMS)
-                        && runs.stream().noneMatch(run -> run.stream == ALL_STREAMS || streams.contains(run.stream)));
     }
 
     /**

@@ -14,6 +14,7 @@ import io.leveret.node.runtime.SerialExecutor;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -104,6 +105,39 @@ class ClusterRepliesTest {
             await().untilAsserted(() -> assertThat(requester.bodies).hasSize(count));
             assertThat(requester.bodies.stream().map(each -> Long.valueOf(each.trim())))
                     .containsExactlyElementsOf(numbers(count));
+        }
+    }
+
+    @Test
+    void smallRepliesAndDeliveriesShareTheReserveOfAFullLink() throws Exception {
+        try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
+            ClusterFixture.Member a = cluster.node("a");
+            ClusterFixture.Member b = cluster.node("b");
+            cluster.declare("quiet", "b");
+            TestSubscriber consumer = a.subscriber("quiet", 0).start(10);
+            Requester requester = new Requester(a.loop(1), new ConcurrentLinkedQueue<>());
+            ReplyAddress address = a.replies.open(requester);
+            await().until(() -> b.replies.isOpen(address).toCompletableFuture().join());
+            Responder responder = new Responder(b.loop(0), new ConcurrentLinkedQueue<>());
+            a.freeze();
+            try {
+                reply(b.replies, responder, address, 1, 17 << 20);
+                await().until(() -> responder.answered.size() == 1);
+
+                TestPublisher publisher = b.publisher("quiet", 1);
+                publisher.publish(1, "m", true);
+                await().until(() -> publisher.confirmed.size() == 1);
+                await().until(() ->
+                        b.queue("quiet").counts().toCompletableFuture().join().ready() == 0);
+                reply(b.replies, responder, address, 100, 60_000);
+                CompletableFuture.runAsync(() -> {}, responder.executor).join();
+
+                assertThat(responder.answered).as("1 MiB of small replies").hasSize(1 + 18);
+            } finally {
+                a.thaw();
+            }
+            await().untilAsserted(() -> assertThat(requester.bodies).hasSize(101));
+            await().untilAsserted(() -> assertThat(consumer.deliveries).hasSize(1));
         }
     }
 

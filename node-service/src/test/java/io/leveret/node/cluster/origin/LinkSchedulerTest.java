@@ -12,7 +12,8 @@ class LinkSchedulerTest {
     private final ManualExecutor loop = new ManualExecutor();
     private final List<String> turns = new ArrayList<>();
     private int credit;
-    private final LinkScheduler scheduler = new LinkScheduler(() -> credit > 0);
+    private boolean hasReserve;
+    private final LinkScheduler scheduler = new LinkScheduler(() -> credit > 0, () -> hasReserve);
 
     private void await(String name, boolean isSparse, long ticket) {
         LinkScheduler.Waiter waiter = new LinkScheduler.Waiter() {
@@ -70,5 +71,15 @@ class LinkSchedulerTest {
         grant(1);
         assertThat(turns).containsExactly("bulk");
         assertThat(scheduler.hasOverdraft()).isTrue();
+    }
+
+    @Test
+    void theReserveResumesOnlySparseConsumers() {
+        await("bulk", false, scheduler.newTicket());
+        await("sparse", true, scheduler.newTicket());
+        hasReserve = true;
+        grant(0);
+        assertThat(turns).containsExactly("sparse");
+        assertThat(scheduler.hasOverdraft()).isFalse();
     }
 }

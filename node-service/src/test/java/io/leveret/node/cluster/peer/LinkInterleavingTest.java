@@ -44,6 +44,58 @@ class LinkInterleavingTest {
         assertThat(link.received).containsExactly(otherStream, large, sameStream);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 100_000})
+    void otherStreamPassesBacklogOfSmallFrames(int bytes) {
+        for (TrafficClass trafficClass : List.of(CLIENT, LIVE)) {
+            for (int i = 0; i < 4 * LARGE / bytes; i++) {
+                link.send(trafficClass, i % 3, bytes);
+            }
+            link.transmit(LARGE);
+            Frame sameStream = link.send(trafficClass, 1, 10);
+            Frame otherStream = link.send(trafficClass, 3, 10);
+
+            link.transmit(FEW_CHUNKS);
+
+            assertThat(link.received).contains(otherStream).doesNotContain(sameStream);
+            link.drain();
+        }
+    }
+
+    @Test
+    void overtakingStreamsLeaveMostOfTheLinkToOlderFrames() {
+        for (int i = 0; i < 60; i++) {
+            link.send(CLIENT, 0, 50_000);
+        }
+        Frame last = link.send(CLIENT, 0, 50_000);
+        for (int stream = 1; stream < 200; stream++) {
+            link.send(CLIENT, stream, 40_000);
+        }
+
+        link.transmit(4_500_000);
+
+        assertThat(link.received).contains(last);
+    }
+
+    @Test
+    void creditRefillsOnlyAFractionOfTheReserve() {
+        link.withholdCredit(true);
+        link.send(CLIENT, 1, CLIENT.windowBytes);
+        link.drain();
+        assertThat(link.sender().hasReserve()).isTrue();
+        link.sender().useReserve(CreditQueues.MAX_RESERVE_BYTES + CLIENT.windowBytes / 4);
+
+        link.withholdCredit(false);
+        link.drain();
+        assertThat(link.sender().hasReserve()).isFalse();
+
+        link.send(CLIENT, 1, CLIENT.windowBytes);
+        link.drain();
+        assertThat(link.sender().hasReserve()).isTrue();
+        link.sender().useReserve(CreditQueues.MAX_RESERVE_BYTES);
+        assertThat(link.sender().hasReserve()).isFalse();
+    }
+
     @Test
     void alarmNeitherWaitsForTransferNorBlocksOtherQueues() {
         Frame large = link.send(CLIENT, 1, LARGE);
