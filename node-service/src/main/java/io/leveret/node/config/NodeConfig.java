@@ -142,7 +142,7 @@ public record NodeConfig(
 
     /** Whether this node wants MQTT sessions to be mirrored by default, or null if it serves no MQTT clients. */
     public @Nullable Boolean mirrorsMqttSessions() {
-        return mqtt == null || isWitness() ? null : mqtt.mirrorsSessions();
+        return (mqtt == null || isWitness()) ? null : mqtt.mirrorsSessions();
     }
 
     private static NodeRole role(EnvironmentSettings env) {

@@ -67,7 +67,7 @@ final class SubscriptionBatch {
         }
     }
 
-    /** @param onRefused is told of each filter that is invalid or exceeds the limit of subscriptions */
+    /** @param onRefused receives each filter that is invalid or exceeds the limit of subscriptions */
     SubscriptionBatch(
             SessionContext session,
             SubscriptionTable table,

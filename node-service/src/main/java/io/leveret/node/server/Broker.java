@@ -208,8 +208,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     faultHandler);
             ProblemSources.register(components);
             healer = new PartitionHealer(store, transport, components.peerLinks, components.timeline, loops.next());
-            electionLinks = new ElectionLinks(
-                    store, transport, loops.next(), config.failover().electsOnEviction());
+            electionLinks = new ElectionLinks(store, transport, loops.next(), config.failover());
             addOptionalProtocols(handshakePool, tls);
             stallHandler = new DiskStallHandler(store, components.alarms);
             publishDefinitionEvents(eventPool);

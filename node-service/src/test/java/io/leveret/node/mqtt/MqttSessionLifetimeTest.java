@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a session is present, when it ends, and what becomes of its will. */
+/** When a session is present, when it ends, and what happens to its will. */
 class MqttSessionLifetimeTest extends MqttFixture {
     @Override
     Map<String, String> settings(Path directory) {

@@ -25,7 +25,7 @@ import org.junit.platform.commons.support.ReflectionSupport;
 /** Every normative statement that binds a server has a test, or is a deviation that the manual lists. */
 class MqttStatementsTest {
     private static final Path STATEMENTS = Path.of("src/test/resources/mqtt-statements.txt");
-    private static final Path MANUAL = Path.of("../docs/reference/mqtt.md");
+    private static final Path MANUAL = Path.of("..").resolve("docs/reference/mqtt.md");
     private static final String HEADING = "## Deviations from the standards";
     private static final Pattern GROUP = Pattern.compile("(?m)^(\\w+) ([\\d.]+)(?:: (.+))?((?:\n .+)+)");
     private static final Pattern NUMBER = Pattern.compile("\\d[\\d.]+-\\d+");

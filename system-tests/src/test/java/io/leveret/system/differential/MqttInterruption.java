@@ -240,6 +240,7 @@ final class MqttInterruption implements AutoCloseable {
             case DROP -> sockets.get(sockets.size() - 1).shutdownOutput();
             case DISCONNECT -> device.sendDisconnect(0);
             case TAKEOVER -> device.sendPublish(FLUSH_ID, "flush", new byte[0], 1);
+            default -> throw new IllegalArgumentException(ending.name());
         }
         MqttPacket packet;
         do {

@@ -4,6 +4,7 @@ import io.leveret.model.QueueName;
 import io.leveret.node.cluster.metadata.ClusterCommand.Declare;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,7 +20,7 @@ final class PendingDeclarations {
 
     /** Returns the image with the pending queues added to its loads. */
     ClusterImage addTo(ClusterImage image) {
-        NodeLoads pending = loads.get();
+        NodeLoads pending = Objects.requireNonNull(loads.get());
         if (pending.byNode().isEmpty()) {
             return image;
         }

@@ -4,7 +4,7 @@ import io.leveret.model.NodeName;
 import java.nio.ByteBuffer;
 
 /**
- * A node's offer to replace the leader of a term, with the last entry of its log. A node that is no voter offers an
+ * A node's offer to replace the leader of a term, with the last entry of its log. A node that is not a voter offers an
  * empty log, so that a voter stands in its place.
  */
 public record Candidacy(NodeName node, long term, long lastTerm, long lastIndex) {

@@ -11,6 +11,7 @@ import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.raft.Candidacy;
 import io.leveret.node.cluster.raft.ElectionPeers;
 import io.leveret.node.cluster.raft.RatisMetadataStore;
+import io.leveret.node.config.EarlyFailover;
 import io.leveret.node.runtime.SerialExecutor;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -26,10 +27,10 @@ public final class ElectionLinks implements ElectionPeers {
     private final PeerRequests requests;
     private final boolean isEnabled;
 
-    /** Must be created before the transport starts. If it is not enabled, this node neither polls nor agrees. */
+    /** Must be created before the transport starts. Unless the settings enable it, this node neither polls nor agrees. */
     public ElectionLinks(
-            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, boolean isEnabled) {
-        this.isEnabled = isEnabled;
+            RatisMetadataStore store, PeerTransport transport, SerialExecutor executor, EarlyFailover settings) {
+        this.isEnabled = settings.electsOnEviction();
         this.store = store;
         this.transport = transport;
         this.requests = PeerRequests.register(
