@@ -3,6 +3,7 @@ package io.leveret.admin;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.methods;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -11,6 +12,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.springframework.data.jpa.repository.NativeQuery;
+import org.springframework.data.repository.Repository;
 
 /** The allowed imports between packages. Features may not import each other, but all may read the history. */
 class ArchitectureTest {
@@ -58,6 +61,18 @@ class ArchitectureTest {
                 .resideOutsideOfPackage(ROOT + "history")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("jakarta.persistence..", "org.springframework.data.."))
+                .check(CLASSES);
+    }
+
+    /** Any other query would load Hibernate's query parser. */
+    @Test
+    void repositoriesDeclareOnlyNativeQueries() {
+        methods()
+                .that()
+                .areDeclaredInClassesThat()
+                .areAssignableTo(Repository.class)
+                .should()
+                .beAnnotatedWith(NativeQuery.class)
                 .check(CLASSES);
     }
 

@@ -159,8 +159,7 @@ public class History implements DeletionLog {
     public Optional<String> lastDeletion(String kind, String vhost, String name) {
         importer.catchUp();
         try {
-            return changes.findFirstByKindAndVhostAndNameAndVerbInAndOutcomeOrderByListedAtDescIdDesc(
-                            kind, vhost, name, List.of("save", "delete"), Change.Outcome.DONE)
+            return changes.findLastSaveOrDeletion(kind, vhost, name)
                     .filter(change -> change.verb().equals("delete"))
                     .map(ChangeRow::new)
                     .map(row -> "It was deleted at " + row.when() + " UTC by " + row.who() + ".");

@@ -86,9 +86,7 @@ class HistoryWriter {
 
     private @Nullable Change findLegacyRow(TimelineEntry entry) {
         Instant time = Instant.ofEpochMilli(entry.time());
-        return changes
-                .findByEntryIdIsNullAndMadeAtBetweenOrderById(time.minus(MAX_CLOCK_SKEW), time.plus(MAX_CLOCK_SKEW))
-                .stream()
+        return changes.findLegacyRows(time.minus(MAX_CLOCK_SKEW), time.plus(MAX_CLOCK_SKEW)).stream()
                 .filter(row -> row.isSameRequest(entry))
                 .min(Comparator.comparing(
                         row -> Duration.between(row.madeAt(), time).abs()))

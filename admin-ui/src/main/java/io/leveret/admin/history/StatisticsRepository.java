@@ -7,10 +7,11 @@ import org.springframework.data.jpa.repository.Modifying;
 import org.springframework.data.jpa.repository.NativeQuery;
 import org.springframework.transaction.annotation.Transactional;
 
+/** Repository for the samples of the charts. See {@link ChangeRepository} for why its queries are native SQL. */
 interface StatisticsRepository extends JpaRepository<StatisticsSample, Long> {
-    List<StatisticsSample> findByTakenAtAfterOrderByTakenAt(Instant from);
+    @NativeQuery("select * from statistics_sample where taken_at > :start order by taken_at")
+    List<StatisticsSample> findByTakenAtAfterOrderByTakenAt(Instant start);
 
-    /** Deletes old samples. Uses native SQL, because JPQL would make Spring load a parser of 500 classes. */
     @Modifying
     @Transactional
     @NativeQuery("delete from statistics_sample where taken_at < :before")
