@@ -1,5 +1,6 @@
 package io.leveret.model.control;
 
+import io.leveret.model.ServerTrust;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -9,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +22,9 @@ import javax.net.ssl.SSLContext;
 
 /** Sends the requests of a {@link SignedClient} over pooled connections. Thread-safe. */
 public final class HttpTransport implements SignedClient.Transport, SignedClient.AsyncTransport {
+    /** Plain HTTP clients by connect timeout. Transports share them, because each has its own threads and buffers. */
+    private static final Map<Duration, HttpClient> PLAIN_CLIENTS = new ConcurrentHashMap<>();
+
     private final Duration connectTimeout;
     private final HttpClient plainClient;
     /** HTTP clients by TLS context. The map stays small, because each {@link SignedClient} has only one context. */
@@ -33,7 +38,15 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
 
     public HttpTransport(Duration connectTimeout) {
         this.connectTimeout = connectTimeout;
-        this.plainClient = builder().build();
+        this.plainClient = PLAIN_CLIENTS.computeIfAbsent(
+                connectTimeout, timeout -> builder().sslContext(unusedTlsContext()).build());
+    }
+
+    /** Returns a context that trusts nobody. Without one, a client would load Java's trust store and retain it. */
+    private static SSLContext unusedTlsContext() {
+        return ServerTrust.createContext(ServerTrust.ofVerifier(chain -> {
+            throw new CertificateException("this client is for plain HTTP");
+        }));
     }
 
     private HttpClient.Builder builder() {
