@@ -47,9 +47,12 @@ final class HeapShrinkPolicy {
     /** Number of periods by which light traffic has postponed the next shrink. */
     private int postponedPeriods;
 
+    private boolean isIdle;
+
     /** Returns whether to shrink the heap now. True as long as it helps, as G1 needs ten or more GCs to compact. */
     boolean onSample(Sample current) {
         long cpuNanos = current.cpuNanos - previous.cpuNanos;
+        isIdle = cpuNanos < LIGHT_CPU_NANOS;
         if (cpuNanos >= IDLE_CPU_NANOS) {
             periodsToWait = PERIODS_AFTER_LOAD;
             repeats = 0;
@@ -68,5 +71,10 @@ final class HeapShrinkPolicy {
         }
         previous = current;
         return periodsToWait == 0;
+    }
+
+    /** Returns whether the last period had not even light traffic. */
+    boolean isIdle() {
+        return isIdle;
     }
 }

@@ -2,14 +2,11 @@ package io.leveret.node.runtime;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
+import io.leveret.model.server.NativeHeap;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryUsage;
 import java.lang.management.ThreadMXBean;
 import java.util.Arrays;
-import javax.management.JMException;
-import javax.management.ObjectName;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Returns unused heap to the OS when the process is idle, by enabling G1's periodic collections, which are concurrent,
@@ -17,7 +14,6 @@ import org.slf4j.LoggerFactory;
  * queues.
  */
 public final class HeapShrinker {
-    private static final Logger LOG = LoggerFactory.getLogger(HeapShrinker.class);
     private static final String MAX_FREE_RATIO_OPTION = "MaxHeapFreeRatio";
     private static final String GC_INTERVAL_OPTION = "G1PeriodicGCInterval";
     /** Allows at least three GCs per sampling period, because G1's first two only prepare the compaction. */
@@ -46,10 +42,13 @@ public final class HeapShrinker {
         if (isShrinking) {
             vm.setVMOption(GC_INTERVAL_OPTION, "0");
             vm.setVMOption(MAX_FREE_RATIO_OPTION, defaultMaxFreeRatio);
-            trimNativeHeap();
         }
         MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
+        boolean wasShrinking = isShrinking;
         isShrinking = policy.onSample(new HeapShrinkPolicy.Sample(cpuNanos(), heap.getUsed(), heap.getCommitted()));
+        if (wasShrinking || policy.isIdle()) {
+            NativeHeap.trim();
+        }
         if (isShrinking) {
             vm.setVMOption(
                     MAX_FREE_RATIO_OPTION, vm.getVMOption("MinHeapFreeRatio").getValue());
@@ -63,19 +62,5 @@ public final class HeapShrinker {
         return Arrays.stream(threads.getAllThreadIds())
                 .map(threads::getThreadCpuTime)
                 .sum();
-    }
-
-    /** Returns free native memory to the OS. glibc retains much of what the JIT and large socket buffers freed. */
-    private static void trimNativeHeap() {
-        try {
-            ManagementFactory.getPlatformMBeanServer()
-                    .invoke(
-                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
-                            "systemTrimNativeHeap",
-                            new Object[0],
-                            new String[0]);
-        } catch (JMException e) {
-            LOG.debug("this Java cannot trim its native heap", e);
-        }
     }
 }

@@ -42,6 +42,14 @@ class HeapShrinkPolicyTest {
     }
 
     @Test
+    void onlyAPeriodWithoutTrafficIsIdle() {
+        shrinks(1, BUSY / 50);
+        assertThat(times.isIdle()).isTrue();
+        shrinks(1, BUSY / 10);
+        assertThat(times.isIdle()).isFalse();
+    }
+
+    @Test
     void shrinkingGoesOnWhileItFreesMemory() {
         assertThat(shrinks(6, 0)).containsExactly(6);
         for (int period = 0; period < 5; period++) {
