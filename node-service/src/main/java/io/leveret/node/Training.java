@@ -43,6 +43,9 @@ public final class Training {
     /** Property that repeats the workload to collect JIT profiles for an AOT cache. A CDS archive needs one pass. */
     private static final String PROFILES_PROPERTY = "leveret.training.profiles";
 
+    /** Nearly all of a cache becomes resident, so MQTT's classes are left out for a node that will not use them. */
+    private static final boolean TRAINS_MQTT = Boolean.parseBoolean(System.getenv("LEVERET_MQTT"));
+
     private static final int PROFILED_MESSAGES = 40_000;
     private static final int PROFILED_ROUNDS = 120;
     private static final int PROFILED_RECONNECTS = 200;
@@ -120,8 +123,10 @@ public final class Training {
         clients.runSynchronous(collectsProfiles ? PROFILED_ROUNDS : NODE_COUNT);
         NodeConfig first = nodes.get(0);
         String password = first.bootstrap().password();
-        new TrainingDevices(TrainingPorts.HOST, mqttPorts(nodes), password)
-                .run(collectsProfiles ? PROFILED_DEVICE_ROUNDS : DEVICE_ROUNDS);
+        if (TRAINS_MQTT) {
+            new TrainingDevices(TrainingPorts.HOST, mqttPorts(nodes), password)
+                    .run(collectsProfiles ? PROFILED_DEVICE_ROUNDS : DEVICE_ROUNDS);
+        }
         reconnectConcurrently(clients, collectsProfiles ? PROFILED_RECONNECTS : 0);
         String controlAddress =
                 TrainingPorts.HOST + ":" + first.members().get(0).controlPort();
@@ -177,7 +182,7 @@ public final class Training {
                 "LEVERET_BIND",
                 TrainingPorts.HOST,
                 "LEVERET_MQTT",
-                "true",
+                String.valueOf(TRAINS_MQTT),
                 "LEVERET_DISK_FREE_LIMIT",
                 "1MB",
                 "LEVERET_LOAD_DEFINITIONS",
