@@ -232,8 +232,8 @@ class BrokenLineTest {
             new Line(
                     "uncommitted messages are delivered",
                     "broker/queue/core/DeliveryGate.java",
-                    "needsCommit && first.isAfter(",
-                    "false && first.isAfter(",
+                    "needsCommit && !isFirstCommitted()",
+                    "false",
                     22),
             new Line(
                     "a reservation shrinks below a delivery",

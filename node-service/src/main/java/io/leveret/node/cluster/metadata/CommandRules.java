@@ -339,9 +339,9 @@ final class CommandRules {
                 command.steps(),
                 SetSuccessor.Step::incarnation,
                 (placement, step) -> placement.epoch() == step.epoch()
+                        && placement.isInSync(step.node())
                         && placement.leader() != null
-                        && !placement.isLedBy(step.node())
-                        && placement.isInSync(step.node()),
+                        && !placement.isLedBy(step.node()),
                 (placement, step) -> placement.setSuccessor(step.node()));
     }
 
