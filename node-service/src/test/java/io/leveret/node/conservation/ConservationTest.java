@@ -9,6 +9,7 @@ import io.leveret.node.LoggedErrors;
 import io.leveret.node.broker.queue.Subscription.Settlement;
 import io.leveret.node.simulation.Seeds;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -26,6 +27,9 @@ class ConservationTest {
 
     /** Few scenarios drop a message at a length limit without dead-lettering it, so the seeds may all miss that. */
     private static final long MAXLEN_SEED = 453_828_235;
+
+    /** Only about one scenario in a hundred dead-letters a message at its delivery limit. */
+    private static final long DELIVERY_LIMIT_SEED = 115;
 
     private static final Logger NODE_LOG = (Logger) LoggerFactory.getLogger("io.leveret");
     private static @Nullable Level previousLevel;
@@ -52,7 +56,11 @@ class ConservationTest {
         int exactlyCheckedQueues = 0;
         int flaggedRepeats = 0;
         int orderedAcrossFailovers = 0;
-        for (long seed : SEEDS.all()) {
+        List<Long> seeds = new ArrayList<>(SEEDS.all());
+        if (seeds.size() >= SEEDS.usualRounds()) {
+            seeds.add(DELIVERY_LIMIT_SEED);
+        }
+        for (long seed : seeds) {
             History history = run(seed);
             outcomes.addAll(history.countedOutcomes);
             exactlyCheckedQueues += history.exactlyCheckedQueues;
