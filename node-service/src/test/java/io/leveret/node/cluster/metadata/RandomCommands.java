@@ -159,9 +159,12 @@ final class RandomCommands {
                 assertThat(queue.inSync()).as(where).allMatch(after::isLive);
             } else {
                 assertThat(queue.isOpened()).as(where).isFalse();
+                // If its last in-sync replica was forgotten, the first other one to return decides the queue's fate.
+                boolean awaitsAnyReplica = queue.inSync().isEmpty() && queue.nodes().stream().noneMatch(after::isLive);
                 assertThat(after.definitions().queue(queue.queue()).isDurable()
+                                || awaitsAnyReplica
                                 || queue.inSync().stream().anyMatch(each -> !after.isLive(each)))
-                        .as(where)
+                        .as(where + ": " + before.placement(queue.incarnation()) + " became " + queue)
                         .isTrue();
             }
             QueuePlacement earlier = before.placement(queue.incarnation());
