@@ -73,9 +73,6 @@ spring:
     open-in-view: false
     properties:
       hibernate.boot.allow_jdbc_metadata_access: false
-      # No agent enhances the entities, but Hibernate would load Byte Buddy for one. See also NoProxiesContributor.
-      hibernate.enhancer.enableDirtyTracking: false
-      hibernate.enhancer.enableLazyInitialization: false
     database-platform: ${LEVERET_ADMIN_DIALECT:org.hibernate.dialect.H2Dialect}
     hibernate:
       ddl-auto: none
