@@ -39,7 +39,8 @@ public final class HttpTransport implements SignedClient.Transport, SignedClient
     public HttpTransport(Duration connectTimeout) {
         this.connectTimeout = connectTimeout;
         this.plainClient = PLAIN_CLIENTS.computeIfAbsent(
-                connectTimeout, timeout -> builder().sslContext(unusedTlsContext()).build());
+                connectTimeout,
+                timeout -> builder().sslContext(unusedTlsContext()).build());
     }
 
     /** Returns a context that trusts nobody. Without one, a client would load Java's trust store and retain it. */

@@ -33,7 +33,8 @@ final class SegmentQueue {
 
     private static final int IN_ORDER_BYTES_PER_OVERTAKING_BYTE = 3;
     private static final long NO_BATCH = Long.MAX_VALUE;
-    private static final Comparator<Lane> BY_AGE = Comparator.comparingLong(lane -> lane.head().number());
+    private static final Comparator<Lane> BY_AGE =
+            Comparator.comparingLong(lane -> lane.head().number());
 
     /** @param number orders the entries of all lanes; 0 until the entry is sorted */
     private record Entry(Segment segment, long batch, long number) {}
@@ -66,8 +67,9 @@ final class SegmentQueue {
     private final NavigableSet<Lane> ready = new TreeSet<>(BY_AGE);
 
     /** The ready lanes whose head is small enough to overtake, least served first. */
-    private final NavigableSet<Lane> overtakers = new TreeSet<>(
-            Comparator.<Lane>comparingLong(lane -> lane.sentBytes + lane.headBytes()).thenComparing(BY_AGE));
+    private final NavigableSet<Lane> overtakers =
+            new TreeSet<>(Comparator.<Lane>comparingLong(lane -> lane.sentBytes + lane.headBytes())
+                    .thenComparing(BY_AGE));
 
     /** Lanes with a large head, which wait for the end of the transfer. */
     private final NavigableSet<Lane> deferred = new TreeSet<>(BY_AGE);

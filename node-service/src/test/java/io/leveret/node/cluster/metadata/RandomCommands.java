@@ -160,7 +160,8 @@ final class RandomCommands {
             } else {
                 assertThat(queue.isOpened()).as(where).isFalse();
                 // If its last in-sync replica was forgotten, the first other one to return decides the queue's fate.
-                boolean awaitsAnyReplica = queue.inSync().isEmpty() && queue.nodes().stream().noneMatch(after::isLive);
+                boolean awaitsAnyReplica =
+                        queue.inSync().isEmpty() && queue.nodes().stream().noneMatch(after::isLive);
                 assertThat(after.definitions().queue(queue.queue()).isDurable()
                                 || awaitsAnyReplica
                                 || queue.inSync().stream().anyMatch(each -> !after.isLive(each)))

@@ -439,7 +439,9 @@ final class ClusterFixture implements AutoCloseable {
         // The node creates its replica after it has applied the declaration.
         await().until(() -> node(leader).replicas.replica(placement.incarnation()) != null);
         LocalReplica replica = node(leader).replicas.replica(placement.incarnation());
-        await().until(() -> CompletableFuture.supplyAsync(() -> replica.leadership(placement.epoch()) != null, replica.executor()).join());
+        await().until(() -> CompletableFuture.supplyAsync(
+                        () -> replica.leadership(placement.epoch()) != null, replica.executor())
+                .join());
         return CompletableFuture.supplyAsync(
                         () -> replica.leadership(placement.epoch())
                                 .queue()
