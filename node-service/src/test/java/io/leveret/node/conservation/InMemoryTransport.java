@@ -7,6 +7,7 @@ import io.leveret.node.cluster.peer.PeerOutbox;
 import io.leveret.node.cluster.peer.PeerService;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.peer.Reserve;
 import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.runtime.SerialExecutor;
 import java.net.InetSocketAddress;
@@ -201,12 +202,12 @@ final class InMemoryTransport implements PeerTransport {
         }
 
         @Override
-        public boolean hasReserve() {
+        public boolean hasReserve(Reserve reserve) {
             return false;
         }
 
         @Override
-        public void useReserve(long bytes) {}
+        public void useReserve(Reserve reserve, long bytes) {}
 
         @Override
         public void release(TrafficClass trafficClass, int bytes) {}

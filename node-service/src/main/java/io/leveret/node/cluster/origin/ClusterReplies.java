@@ -15,6 +15,7 @@ import io.leveret.node.cluster.peer.PeerResponse;
 import io.leveret.node.cluster.peer.PeerService;
 import io.leveret.node.cluster.peer.PeerServiceId;
 import io.leveret.node.cluster.peer.PeerTransport;
+import io.leveret.node.cluster.peer.Reserve;
 import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.runtime.Randomness;
 import io.leveret.node.runtime.SerialExecutor;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *   is it open? (number, key)   ──►   1 or 0
  * </pre>
  *
- * While an inter-node link has no flow-control credit, small replies use its reserve, and others are queued in order.
+ * While an inter-node link has no flow-control credit, replies use its reserves, and are then queued in order.
  * Their number is limited by the publishing connection's limit on unconfirmed publishes. When a link closes, its queued
  * replies are dropped.
  */
@@ -112,16 +113,17 @@ public final class ClusterReplies implements ReplyRoutes, PeerService, PeerListe
         }
     }
 
-    /** Returns whether the message may be sent now. If the link is full, charges it to the reserve. */
+    /** Returns whether the message may be sent now. If the link is full, charges it to a reserve. */
     private static boolean tryAdmit(PeerLink link, Message message) {
         if (link.isWritable(TrafficClass.CLIENT)) {
             return true;
         }
-        boolean fitsReserve = message.memoryBytes() <= PeerConsumer.MAX_SPARSE_BYTES && link.hasReserve();
-        if (fitsReserve) {
-            link.useReserve(message.memoryBytes());
+        Reserve reserve = Reserve.of(message.memoryBytes() <= PeerConsumer.MAX_SPARSE_BYTES);
+        boolean hasReserve = link.hasReserve(reserve);
+        if (hasReserve) {
+            link.useReserve(reserve, message.memoryBytes());
         }
-        return fitsReserve;
+        return hasReserve;
     }
 
     private static void send(Route route, PendingReply reply) {

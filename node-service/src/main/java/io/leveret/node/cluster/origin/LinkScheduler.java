@@ -1,5 +1,6 @@
 package io.leveret.node.cluster.origin;
 
+import io.leveret.node.cluster.peer.Reserve;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -7,11 +8,12 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * Shares an inter-node link's flow-control credit fairly among the consumers that are waiting for it. Each round
  * resumes all sparse consumers (those with little to send), plus the least recently served of the rest. Rounds repeat
- * as long as the link stays writable. While it is full but has a reserve, only sparse consumers are resumed.
+ * as long as the link stays writable. While it is full, each kind of consumer needs its {@link Reserve}.
  *
  * <p>The credit may be gone before a resumed consumer can send, for example while it reads from disk. So each round
  * allows one message beyond the credit: the <em>overdraft</em>. Unused overdrafts do not accumulate.
@@ -26,18 +28,18 @@ final class LinkScheduler {
         void onTurn();
     }
 
-    private record Entry(Waiter waiter, boolean isSparse, long ticket) {}
+    private record Entry(Waiter waiter, long ticket) {}
 
     private final BooleanSupplier isWritable;
-    private final BooleanSupplier hasReserve;
+    private final Predicate<Reserve> hasReserve;
     private final AtomicLong lastTicket = new AtomicLong();
-    private final PriorityQueue<Entry> waiters = new PriorityQueue<>(
-            Comparator.<Entry, Boolean>comparing(entry -> !entry.isSparse()).thenComparingLong(Entry::ticket));
+    private final PriorityQueue<Entry> sparseWaiters = new PriorityQueue<>(Comparator.comparingLong(Entry::ticket));
+    private final PriorityQueue<Entry> bulkWaiters = new PriorityQueue<>(Comparator.comparingLong(Entry::ticket));
 
     private int runningTurns;
     private volatile boolean hasOverdraft;
 
-    LinkScheduler(BooleanSupplier isWritable, BooleanSupplier hasReserve) {
+    LinkScheduler(BooleanSupplier isWritable, Predicate<Reserve> hasReserve) {
         this.isWritable = isWritable;
         this.hasReserve = hasReserve;
     }
@@ -50,7 +52,7 @@ final class LinkScheduler {
     /** @param isSparse whether the waiter has little to send */
     void enqueue(Waiter waiter, boolean isSparse, long ticket) {
         synchronized (this) {
-            waiters.add(new Entry(waiter, isSparse, ticket));
+            (isSparse ? sparseWaiters : bulkWaiters).add(new Entry(waiter, ticket));
         }
         resumeNext(); // the link may have become writable meanwhile
     }
@@ -77,19 +79,18 @@ final class LinkScheduler {
     }
 
     private synchronized List<Waiter> pollNext() {
-        if (runningTurns > 0 || waiters.isEmpty()) {
+        if (runningTurns > 0 || (sparseWaiters.isEmpty() && bulkWaiters.isEmpty())) {
             return List.of();
         }
         boolean hasCredit = isWritable.getAsBoolean();
-        if (!hasCredit && !hasReserve.getAsBoolean()) {
-            return List.of();
-        }
         List<Waiter> next = new ArrayList<>();
-        while (!waiters.isEmpty() && waiters.element().isSparse()) {
-            next.add(waiters.remove().waiter());
+        if (hasCredit || hasReserve.test(Reserve.SPARSE)) {
+            while (!sparseWaiters.isEmpty()) {
+                next.add(sparseWaiters.remove().waiter());
+            }
         }
-        if (hasCredit && !waiters.isEmpty()) {
-            next.add(waiters.remove().waiter());
+        if (!bulkWaiters.isEmpty() && (hasCredit || hasReserve.test(Reserve.BULK))) {
+            next.add(bulkWaiters.remove().waiter());
         }
         if (hasCredit) {
             hasOverdraft = true;

@@ -13,6 +13,7 @@ import io.leveret.node.broker.queue.core.ServingState.Operation;
 import io.leveret.node.cluster.peer.PeerLink;
 import io.leveret.node.cluster.peer.PeerOutbox;
 import io.leveret.node.cluster.peer.PeerServiceId;
+import io.leveret.node.cluster.peer.Reserve;
 import io.leveret.node.cluster.peer.TrafficClass;
 import io.leveret.node.cluster.replication.LocalReplica;
 import io.leveret.node.cluster.replication.leader.Leadership;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * pause while the link has no credit, until the {@link LinkScheduler} resumes them. Owned by the queue's executor.
  */
 final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
-    /** A consumer with at most this many bytes to send per turn is "sparse", and may use the link's reserve. */
+    /** A consumer with at most this many bytes to send per turn is "sparse", and gets priority on the link. */
     static final long MAX_SPARSE_BYTES = 64 << 10;
 
     private final LocalReplica replica;
@@ -45,7 +46,9 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
     /** Whether the consumer may send one message even if the link is full, as it has sent nothing in this turn. */
     private boolean mayOverdraw;
 
-    private boolean needsReserve;
+    /** The reserve to charge for the next delivery, if the link was full. */
+    private @Nullable Reserve reserve;
+
     private long ticket;
     /** Bytes sent since the consumer last took a ticket from the {@link LinkScheduler}. */
     private long sentBytes;
@@ -233,11 +236,16 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
      */
     @Override
     public boolean isWritable() {
-        needsReserve =
-                !isWaiting && !(mayOverdraw && scheduler.hasOverdraft()) && !link.isWritable(TrafficClass.CLIENT);
-        if (needsReserve && !(link.hasReserve() && isSparse())) {
-            needsReserve = false;
-            waitForCredit(isSparse());
+        reserve = null;
+        if (!isWaiting && !(mayOverdraw && scheduler.hasOverdraft()) && !link.isWritable(TrafficClass.CLIENT)) {
+            boolean isSparse = isSparse();
+            if (isSparse && link.hasReserve(Reserve.SPARSE)) {
+                reserve = Reserve.SPARSE;
+            } else if (link.hasReserve(Reserve.BULK)) {
+                reserve = Reserve.BULK;
+            } else {
+                waitForCredit(isSparse);
+            }
         }
         return !isWaiting;
     }
@@ -269,8 +277,8 @@ final class PeerConsumer implements Subscriber, LinkScheduler.Waiter {
 
     @Override
     public void deliver(long number, @Nullable MessageId id, Message message, boolean isRedelivered) {
-        if (needsReserve) {
-            link.useReserve(message.memoryBytes());
+        if (reserve != null) {
+            link.useReserve(reserve, message.memoryBytes());
         } else if (mayOverdraw && !link.isWritable(TrafficClass.CLIENT)) {
             scheduler.useOverdraft();
         }

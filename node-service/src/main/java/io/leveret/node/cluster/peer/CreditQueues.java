@@ -2,7 +2,6 @@ package io.leveret.node.cluster.peer;
 
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Queues a link's frames until the peer grants flow-control credit and the socket has capacity. The traffic classes and
  * the current {@link ChunkedTransfer} take turns of about one chunk each, so none starves the others.
  *
- * <p>Owned by the link's executor, except for {@link #charge}, {@link #isFull} and the reserve. The link limits the
+ * <p>Owned by the link's executor, except for {@link #charge}, {@link #isFull} and the reserves. The link limits the
  * backlog with {@link #exceedsLimit}.
  */
 final class CreditQueues {
@@ -21,12 +20,6 @@ final class CreditQueues {
 
     /** The backlog may hold this many maximum-size messages: one from each of three nodes, plus some slack. */
     private static final int MAX_OVERSIZED_MESSAGES = 4;
-
-    /** See {@link PeerLink#hasReserve}. */
-    static final int MAX_RESERVE_BYTES = 1 << 20;
-
-    /** Only this fraction of the returned credit refills the reserve, so that a full window still drains. */
-    private static final int RESERVE_DIVISOR = 4;
 
     /** The turn of the transfer, which follows those of the traffic classes. */
     private static final int TRANSFER_TURN = TrafficClass.COUNT;
@@ -42,7 +35,7 @@ final class CreditQueues {
     private final AtomicLongArray chargedBytes = new AtomicLongArray(TrafficClass.COUNT);
 
     private final AtomicInteger filledMask = new AtomicInteger();
-    private final AtomicLong reserveBytes = new AtomicLong(MAX_RESERVE_BYTES);
+    private final AtomicLongArray usedReserveBytes = new AtomicLongArray(Reserve.values().length);
 
     private @Nullable ChunkedTransfer transfer;
     private long nextBatch;
@@ -72,12 +65,12 @@ final class CreditQueues {
                 || (trafficClass == TrafficClass.BACKFILL && isFull(TrafficClass.LIVE));
     }
 
-    boolean hasReserve() {
-        return reserveBytes.get() > 0;
+    boolean hasReserve(Reserve reserve) {
+        return usedReserveBytes.get(reserve.ordinal()) < Reserve.MAX_BYTES;
     }
 
-    void useReserve(long bytes) {
-        reserveBytes.addAndGet(-bytes);
+    void useReserve(Reserve reserve, long bytes) {
+        usedReserveBytes.addAndGet(reserve.ordinal(), bytes);
     }
 
     /** Returns a bit mask of the traffic classes whose flow-control window is full. */
@@ -175,7 +168,9 @@ final class CreditQueues {
         inFlightBytes[classIndex] -= bytes;
         chargedBytes.addAndGet(classIndex, -bytes);
         if (classIndex == TrafficClass.CLIENT.ordinal()) {
-            reserveBytes.updateAndGet(reserve -> Math.min(MAX_RESERVE_BYTES, reserve + bytes / RESERVE_DIVISOR));
+            for (int i = 0; i < usedReserveBytes.length(); i++) {
+                usedReserveBytes.updateAndGet(i, used -> Math.max(0, used - bytes / Reserve.CREDIT_BYTES_PER_BYTE));
+            }
         }
         return true;
     }

@@ -342,13 +342,13 @@ final class NettyPeerLink implements PeerLink {
     }
 
     @Override
-    public boolean hasReserve() {
-        return isConnected() && queues.hasReserve();
+    public boolean hasReserve(Reserve reserve) {
+        return isConnected() && queues.hasReserve(reserve);
     }
 
     @Override
-    public void useReserve(long bytes) {
-        queues.useReserve(bytes);
+    public void useReserve(Reserve reserve, long bytes) {
+        queues.useReserve(reserve, bytes);
     }
 
     long receivedBytes() {
@@ -402,7 +402,7 @@ final class NettyPeerLink implements PeerLink {
             hasProgressSinceTick = true;
             if (queues.release(payload.get(), payload.getLong())) {
                 writeQueued();
-                if (hasReserve() && !isWritable(TrafficClass.CLIENT)) {
+                if (isConnected() && !isWritable(TrafficClass.CLIENT)) {
                     services.listeners().forEach(listener -> listener.onWritable(this, TrafficClass.CLIENT));
                 }
             } else {

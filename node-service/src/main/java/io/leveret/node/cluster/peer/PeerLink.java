@@ -61,12 +61,12 @@ public interface PeerLink {
     boolean isWritable(TrafficClass trafficClass);
 
     /**
-     * Returns whether a sender with little to send may send a {@link TrafficClass#CLIENT} frame even if that class is
-     * not writable. It must then call {@link #useReserve}. The peer's credit refills the reserve.
+     * Returns whether a {@link TrafficClass#CLIENT} frame may be sent even if that class is not writable. The sender
+     * must then call {@link #useReserve}.
      */
-    boolean hasReserve();
+    boolean hasReserve(Reserve reserve);
 
-    void useReserve(long bytes);
+    void useReserve(Reserve reserve, long bytes);
 
     /** Returns flow-control credit to the peer for handled frames. See {@link PeerService#releasesCreditManually}. */
     void release(TrafficClass trafficClass, int bytes);

@@ -24,7 +24,7 @@ public interface PeerListener {
      */
     default void onPeerExited(PeerLink link) {}
 
-    /** Called when the link becomes writable again for the given traffic class, or its reserve was refilled. */
+    /** Called when the link becomes writable again for the traffic class, or a {@link Reserve} was refilled. */
     default void onWritable(PeerLink link, TrafficClass trafficClass) {}
 
     /**

@@ -109,12 +109,14 @@ class ClusterRepliesTest {
     }
 
     @Test
-    void smallRepliesAndDeliveriesShareTheReserveOfAFullLink() throws Exception {
+    void repliesAndDeliveriesUseTheReservesOfAFullLink() throws Exception {
         try (ClusterFixture cluster = new ClusterFixture(directory, "a", "b")) {
             ClusterFixture.Member a = cluster.node("a");
             ClusterFixture.Member b = cluster.node("b");
             cluster.declare("quiet", "b");
             TestSubscriber consumer = a.subscriber("quiet", 0).start(10);
+            cluster.declare("busy", "b");
+            TestSubscriber busyConsumer = a.subscriber("busy", 0).start(10);
             Requester requester = new Requester(a.loop(1), new ConcurrentLinkedQueue<>());
             ReplyAddress address = a.replies.open(requester);
             await().until(() -> b.replies.isOpen(address).toCompletableFuture().join());
@@ -124,11 +126,8 @@ class ClusterRepliesTest {
                 reply(b.replies, responder, address, 1, 17 << 20);
                 await().until(() -> responder.answered.size() == 1);
 
-                TestPublisher publisher = b.publisher("quiet", 1);
-                publisher.publish(1, "m", true);
-                await().until(() -> publisher.confirmed.size() == 1);
-                await().until(() ->
-                        b.queue("quiet").counts().toCompletableFuture().join().ready() == 0);
+                publishAndAwaitReady(b, "busy", 5, 600_000, 3);
+                publishAndAwaitReady(b, "quiet", 1, 10, 0);
                 reply(b.replies, responder, address, 100, 60_000);
                 CompletableFuture.runAsync(() -> {}, responder.executor).join();
 
@@ -138,7 +137,17 @@ class ClusterRepliesTest {
             }
             await().untilAsserted(() -> assertThat(requester.bodies).hasSize(101));
             await().untilAsserted(() -> assertThat(consumer.deliveries).hasSize(1));
+            await().untilAsserted(() -> assertThat(busyConsumer.deliveries).hasSize(5));
         }
+    }
+
+    private static void publishAndAwaitReady(
+            ClusterFixture.Member leader, String queue, int count, int bytes, int ready) {
+        TestPublisher publisher = leader.publisher(queue, 1);
+        publisher.publish(count, "m".repeat(bytes), true);
+        await().until(() -> publisher.confirmed.size() == count);
+        await().until(() ->
+                leader.queue(queue).counts().toCompletableFuture().join().ready() == ready);
     }
 
     @Test

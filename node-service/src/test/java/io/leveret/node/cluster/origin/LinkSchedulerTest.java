@@ -2,18 +2,21 @@ package io.leveret.node.cluster.origin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.leveret.node.cluster.peer.Reserve;
 import io.leveret.node.runtime.ManualExecutor;
 import io.leveret.node.runtime.SerialExecutor;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LinkSchedulerTest {
     private final ManualExecutor loop = new ManualExecutor();
     private final List<String> turns = new ArrayList<>();
     private int credit;
-    private boolean hasReserve;
-    private final LinkScheduler scheduler = new LinkScheduler(() -> credit > 0, () -> hasReserve);
+    private final Set<Reserve> reserves = EnumSet.noneOf(Reserve.class);
+    private final LinkScheduler scheduler = new LinkScheduler(() -> credit > 0, reserves::contains);
 
     private void await(String name, boolean isSparse, long ticket) {
         LinkScheduler.Waiter waiter = new LinkScheduler.Waiter() {
@@ -74,10 +77,10 @@ class LinkSchedulerTest {
     }
 
     @Test
-    void theReserveResumesOnlySparseConsumers() {
+    void theSparseReserveResumesOnlySparseConsumers() {
         await("bulk", false, scheduler.newTicket());
         await("sparse", true, scheduler.newTicket());
-        hasReserve = true;
+        reserves.add(Reserve.SPARSE);
         grant(0);
         assertThat(turns).containsExactly("sparse");
         assertThat(scheduler.hasOverdraft()).isFalse();

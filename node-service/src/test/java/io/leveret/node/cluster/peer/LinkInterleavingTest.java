@@ -82,18 +82,18 @@ class LinkInterleavingTest {
         link.withholdCredit(true);
         link.send(CLIENT, 1, CLIENT.windowBytes);
         link.drain();
-        assertThat(link.sender().hasReserve()).isTrue();
-        link.sender().useReserve(CreditQueues.MAX_RESERVE_BYTES + CLIENT.windowBytes / 4);
+        assertThat(link.sender().hasReserve(Reserve.SPARSE)).isTrue();
+        link.sender().useReserve(Reserve.SPARSE, Reserve.MAX_BYTES + CLIENT.windowBytes / 4);
 
         link.withholdCredit(false);
         link.drain();
-        assertThat(link.sender().hasReserve()).isFalse();
+        assertThat(link.sender().hasReserve(Reserve.SPARSE)).isFalse();
 
         link.send(CLIENT, 1, CLIENT.windowBytes);
         link.drain();
-        assertThat(link.sender().hasReserve()).isTrue();
-        link.sender().useReserve(CreditQueues.MAX_RESERVE_BYTES);
-        assertThat(link.sender().hasReserve()).isFalse();
+        assertThat(link.sender().hasReserve(Reserve.SPARSE)).isTrue();
+        link.sender().useReserve(Reserve.SPARSE, Reserve.MAX_BYTES);
+        assertThat(link.sender().hasReserve(Reserve.SPARSE)).isFalse();
     }
 
     @Test
