@@ -128,13 +128,18 @@ public final class QueueCopySource {
         if (largeMessage != null) {
             return List.of();
         }
-        long remaining = budget.get();
-        List<LiveMessage> selected = BackfillSelector.selectBatch(
-                live, missingIds, Math.min(MAX_MESSAGES, remaining / MESSAGE_OVERHEAD_BYTES), remaining);
-        budget.addAndGet(-selected.stream()
-                .mapToLong(message -> message.bytes() + MESSAGE_OVERHEAD_BYTES)
-                .sum());
-        return selected;
+        // Queues on other event loops select at the same time.
+        while (true) {
+            long remaining = budget.get();
+            List<LiveMessage> selected = BackfillSelector.selectBatch(
+                    live, missingIds, Math.min(MAX_MESSAGES, remaining / MESSAGE_OVERHEAD_BYTES), remaining);
+            long bytes = selected.stream()
+                    .mapToLong(message -> message.bytes() + MESSAGE_OVERHEAD_BYTES)
+                    .sum();
+            if (selected.isEmpty() || budget.compareAndSet(remaining, remaining - bytes)) {
+                return selected;
+            }
+        }
     }
 
     /** Builds the response to a pull request from the messages that were read, which must be in id order. */

@@ -38,9 +38,12 @@ final class RequeueCopySource {
     /** Deducts the size of the next batch from the byte budget that all queues share. */
     void reserve(AtomicLong budget) {
         unsentIds = state.live().filterPresent(unsentIds);
-        long affordable = Math.max(0, budget.get()) / BYTES_PER_MESSAGE;
-        allowance = Math.min(unsentIds.size(), Math.min(MAX_MESSAGES_PER_BATCH, affordable));
-        budget.addAndGet(-allowance * BYTES_PER_MESSAGE);
+        long remaining;
+        do {
+            remaining = budget.get();
+            long affordable = Math.max(0, remaining) / BYTES_PER_MESSAGE;
+            allowance = Math.min(unsentIds.size(), Math.min(MAX_MESSAGES_PER_BATCH, affordable));
+        } while (!budget.compareAndSet(remaining, remaining - allowance * BYTES_PER_MESSAGE));
     }
 
     /** Returns the next batch. It covers only messages up to the given id, which the copy has received. */
