@@ -6,6 +6,7 @@ from pathlib import Path
 
 LIST_MARKER = re.compile(r"(?:-|\d+\.) ")
 PAGE_LINK = re.compile(r"]\(([^)#]+\.md)\)")
+CODE_WORD = re.compile(r"<code>(?=[^<\s]{1,50}</code>)")
 
 
 def on_config(config: MutableMapping[str, object]) -> None:
@@ -44,3 +45,8 @@ def on_page_markdown(markdown: str, **_: object) -> str:
             line = re.sub(r"`[^`]*`", lambda span: span[0].replace("\\|", "|"), line)
         lines.append(line)
     return "\n".join(lines)
+
+
+def on_page_content(html: str, **_: object) -> str:
+    """Keeps the name of a setting on one line. The theme would break it at any letter."""
+    return CODE_WORD.sub('<code style="white-space: nowrap">', html)

@@ -21,11 +21,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Follows docs/tutorial.md as printed: saves its programs, runs its commands, compares any output that it shows, and
+ * Follows a tutorial as printed: saves its programs, runs its commands, compares any output that it shows, and
  * performs its numbered steps in a browser. Needs the fixed ports of {@code bin/leveret}.
  */
 @Tag("scripts")
@@ -59,10 +60,11 @@ class TutorialIT {
         shell("bin/leveret down");
     }
 
-    @Test
-    void runsAsPrinted() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/tutorial.md", "README.zh-CN.md"})
+    void runsAsPrinted(String file) throws Exception {
         Requirement.needs("python3-pika", "/usr/bin/python3", "-c", "import pika");
-        String page = Files.readString(Cluster.HOME.resolve("docs/tutorial.md"));
+        String page = Files.readString(Cluster.HOME.resolve(file));
         assertThat(STEP.matcher(page).replaceAll("").replaceAll("```console\\s+```", ""))
                 .as("code blocks that this test would skip")
                 .doesNotContain("```");
