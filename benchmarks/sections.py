@@ -1,6 +1,5 @@
 """The sections of run.py: the order in which clusters take their turns in the scenarios."""
 
-import signal
 import subprocess
 import sys
 import time
@@ -30,8 +29,6 @@ LONG_TIMEOUT_SECONDS = 240
 FREEZES_PER_TURN = 10
 # Longer than the requests to new nodes take, so that each cluster gets them at the same age.
 START_INTERVAL_SECONDS = 13
-# Longer than a failover takes, so that no two compete for the CPU.
-FREEZE_INTERVAL_SECONDS = 3
 REST_SECONDS = 90
 STARTED_AT = time.monotonic()
 
@@ -114,16 +111,6 @@ class Comparison:
                 with closing(Measurement(partial(delete_queues, cluster), TIMEOUT_SECONDS)) as deletion:
                     deletion.collect(0)
             self.idle_since[cluster.name] = time.monotonic()
-
-    def measure_concurrently(self, rows: Sequence[Row], scenario: Scenario) -> None:
-        with ExitStack() as running:
-            measurements = {}
-            for name, cluster in self.clusters.items():
-                measurement = Measurement(partial(scenario, cluster), TIMEOUT_SECONDS)
-                measurements[name] = running.enter_context(closing(measurement))
-                time.sleep(FREEZE_INTERVAL_SECONDS)
-            for name, measurement in measurements.items():
-                self.record(name, rows, measurement.collect(len(rows)))
 
     def measure_alone(
         self, broker: Broker, rows: Sequence[Row], scenario: Scenario, timeout_seconds: int = LONG_TIMEOUT_SECONDS
@@ -216,10 +203,7 @@ class Comparison:
         self.measure([], lambda cluster: [[compare.confirm(cluster, 1000), compare.exclusive_queue(cluster)]])
         for fault, row in zip(failover.FAULTS, tables.PAUSES, strict=True):
             rows = [row, tables.TIMELINE] if fault.name == failover.FROZEN_MIRROR else [row]
-            if fault.signal == signal.SIGSTOP:
-                self.measure_concurrently(rows, partial(scenarios.pause, fault=fault))
-            else:
-                self.measure(rows, partial(scenarios.pause, fault=fault), clean_up=False)
+            self.measure(rows, partial(scenarios.pause, fault=fault), clean_up=False)
 
     def run_first_load(self) -> None:
         self.measure(tables.FIRST_LOAD, partial(scenarios.first_load, class_path=self.class_path))
