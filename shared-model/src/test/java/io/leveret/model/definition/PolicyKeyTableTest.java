@@ -26,7 +26,7 @@ class PolicyKeyTableTest {
                 page,
                 "| Key | Values |",
                 key -> !key.has(Trait.ARGUMENT_ONLY),
-                key -> List.of(code(key.key()), values(key), objects(key), meaning(key), risks(key)));
+                key -> List.of(code(key.key()), values(key), objects(key), key.description(), risks(key)));
         page = replaceRows(
                 page,
                 "| Key | Queue argument |",
@@ -36,7 +36,7 @@ class PolicyKeyTableTest {
                 page,
                 "| Argument | Values |",
                 key -> key.has(Trait.ARGUMENT_ONLY),
-                key -> List.of(code(key.argument()), values(key), objects(key), meaning(key)));
+                key -> List.of(code(key.argument()), values(key), objects(key), key.description()));
         GeneratedFiles.assertCurrent(PAGE, page);
     }
 
@@ -74,11 +74,6 @@ class PolicyKeyTableTest {
 
     private static String objects(PolicyKey key) {
         return key.appliesTo() == ApplyTo.ALL ? "queues, exchanges" : words(key.appliesTo());
-    }
-
-    private static String meaning(PolicyKey key) {
-        String flag = key.featureFlag();
-        return key.description() + (flag == null ? "" : " Needs the feature flag " + code(flag) + ".");
     }
 
     private static String risks(PolicyKey key) {
