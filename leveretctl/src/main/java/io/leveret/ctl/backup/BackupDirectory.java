@@ -33,7 +33,7 @@ import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Reads and writes a backup: see docs/operating/backup.md. A backup is complete once its checksum file exists. */
+/** Reads and writes a backup: see docs/reference/backup.md. A backup is complete once its checksum file exists. */
 public final class BackupDirectory {
     public static final String DEFINITIONS = "definitions.json";
     private static final String MANIFEST = "manifest.json";
