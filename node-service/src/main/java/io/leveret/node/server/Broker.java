@@ -54,6 +54,7 @@ import io.leveret.node.server.lifecycle.ForceBootMonitor;
 import io.leveret.node.server.lifecycle.Maintenance;
 import io.leveret.node.server.lifecycle.MajorityFinder;
 import io.leveret.node.server.lifecycle.MemberCommands;
+import io.leveret.node.server.lifecycle.RaftHandover;
 import io.leveret.node.server.lifecycle.ReplacementMonitor;
 import io.leveret.node.server.lifecycle.RestartReason;
 import io.leveret.node.server.lifecycle.StartupWaiter;
@@ -548,6 +549,7 @@ final class Broker implements MemberCommands.OpenBroker {
                     replicas.stop(LEADER_MOVE_TIMEOUT.toNanos(), leases::release),
                     LEADER_MOVE_TIMEOUT.multipliedBy(2),
                     "some queue leaders were not transferred");
+            new RaftHandover(store, clock).run();
         }
 
         replicas.context().deliveredIdsFile.save(dataDir.path());

@@ -98,6 +98,16 @@ class EarlyElectionIT {
         }
     }
 
+    @Test
+    void aStoppingLeaderNamesItsSuccessor() throws Exception {
+        cluster.stop(leader);
+
+        assertThat(api.raftLeader(followers[0])).isEqualTo(followers[0]);
+        for (int node : followers) {
+            assertThat(log(node)).doesNotContain("this node starts an election");
+        }
+    }
+
     private Channel publish(Channel channel, int follower) throws IOException {
         channel.basicPublish("", "q" + followers[follower], MessageProperties.MINIMAL_PERSISTENT_BASIC, new byte[1]);
         return channel;
