@@ -3,10 +3,18 @@
 import re
 from collections.abc import MutableMapping
 from pathlib import Path
+from typing import Protocol
 
 LIST_MARKER = re.compile(r"(?:-|\d+\.) ")
 PAGE_LINK = re.compile(r"]\(([^)#]+\.md)\)")
 CODE_WORD = re.compile(r"<code>(?=[^<\s]{1,50}</code>)")
+# The search splits these at the hyphen, and would rank any page with the word "all" as high.
+SEARCH_TAGS = {"docs/operating/mirroring/": ["ha-all", "ha-mode"]}
+
+
+class Page(Protocol):
+    url: str
+    meta: dict[str, object]
 
 
 def on_config(config: MutableMapping[str, object]) -> None:
@@ -47,6 +55,8 @@ def on_page_markdown(markdown: str, **_: object) -> str:
     return "\n".join(lines)
 
 
-def on_page_content(html: str, **_: object) -> str:
-    """Keeps the name of a setting on one line. The theme would break it at any letter."""
+def on_page_content(html: str, page: Page, **_: object) -> str:
+    """Adds search tags, and keeps the name of a setting on one line. The theme would break it at any letter."""
+    if page.url in SEARCH_TAGS:
+        page.meta["tags"] = SEARCH_TAGS[page.url]
     return CODE_WORD.sub('<code style="white-space: nowrap">', html)
