@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * Shares an inter-node link's flow-control credit fairly among the consumers that are waiting for it. Each round
  * resumes all sparse consumers (those with little to send), plus the least recently served of the rest. Rounds repeat
- * as long as the link stays writable. While it is full, each kind of consumer needs its {@link Reserve}.
+ * as long as the link stays writable. While it is full, a consumer needs a {@link Reserve}.
  *
  * <p>The credit may be gone before a resumed consumer can send, for example while it reads from disk. So each round
  * allows one message beyond the credit: the <em>overdraft</em>. Unused overdrafts do not accumulate.
@@ -84,12 +84,13 @@ final class LinkScheduler {
         }
         boolean hasCredit = isWritable.getAsBoolean();
         List<Waiter> next = new ArrayList<>();
-        if (hasCredit || hasReserve.test(Reserve.SPARSE)) {
+        boolean maySendBulk = hasCredit || hasReserve.test(Reserve.BULK);
+        if (maySendBulk || hasReserve.test(Reserve.SPARSE)) {
             while (!sparseWaiters.isEmpty()) {
                 next.add(sparseWaiters.remove().waiter());
             }
         }
-        if (!bulkWaiters.isEmpty() && (hasCredit || hasReserve.test(Reserve.BULK))) {
+        if (maySendBulk && !bulkWaiters.isEmpty()) {
             next.add(bulkWaiters.remove().waiter());
         }
         if (hasCredit) {

@@ -77,6 +77,15 @@ class LinkSchedulerTest {
     }
 
     @Test
+    void theBulkReserveAlsoResumesSparseConsumers() {
+        await("bulk", false, scheduler.newTicket());
+        await("sparse", true, scheduler.newTicket());
+        reserves.add(Reserve.BULK);
+        grant(0);
+        assertThat(turns).containsExactly("sparse", "bulk");
+    }
+
+    @Test
     void theSparseReserveResumesOnlySparseConsumers() {
         await("bulk", false, scheduler.newTicket());
         await("sparse", true, scheduler.newTicket());
