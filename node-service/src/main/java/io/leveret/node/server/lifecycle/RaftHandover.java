@@ -37,18 +37,19 @@ public final class RaftHandover {
             return;
         }
         LOG.info("transferring the Raft leadership to {}", successor);
-        store.transferRaftLeadership(successor);
         long deadline = clock.nanoTime() + TIMEOUT.toNanos();
         while (!hasOtherLeader()) {
             if (clock.nanoTime() - deadline >= 0) {
                 LOG.info("{} has not taken over the Raft leadership, so the others will elect a leader", successor);
                 return;
             }
+            // The store ignores a request that closely follows another transfer.
+            store.transferRaftLeadership(successor);
             Pause.sleepMillis(POLL_MILLIS);
         }
     }
 
-    /** Returns null if the remaining nodes are no majority, as when the whole cluster stops. */
+    /** Returns null if the remaining nodes are no majority. */
     private @Nullable NodeName chooseSuccessor() {
         Set<NodeName> voters = store.voters();
         List<ClusterNode> remaining = store.cluster().nodes().values().stream()
