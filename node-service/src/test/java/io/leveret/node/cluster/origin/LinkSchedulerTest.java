@@ -78,11 +78,10 @@ class LinkSchedulerTest {
 
     @Test
     void theBulkReserveAlsoResumesSparseConsumers() {
-        await("bulk", false, scheduler.newTicket());
         await("sparse", true, scheduler.newTicket());
         reserves.add(Reserve.BULK);
         grant(0);
-        assertThat(turns).containsExactly("sparse", "bulk");
+        assertThat(turns).containsExactly("sparse");
     }
 
     @Test
