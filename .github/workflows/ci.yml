@@ -19,6 +19,9 @@ jobs:
       image: debian:12
       # The fault injection tests create network namespaces and mount file systems.
       options: --privileged --init
+    env:
+      # The image sets no locale, so Java 17 would read files and arguments as ASCII.
+      LANG: C.UTF-8
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git maven python3 unzip
       - uses: actions/checkout@v5
@@ -86,6 +89,7 @@ jobs:
           java-version: |
             25
             17
+      - uses: mamba-org/setup-micromamba@v2
       - run: build-tools/check-reproducible
       # Git refuses to clone a repository of another user.
       - run: sudo -n chown -R root "$GITHUB_WORKSPACE"
