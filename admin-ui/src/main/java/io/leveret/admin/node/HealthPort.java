@@ -39,6 +39,7 @@ final class HealthPort {
     private static final int MAX_CONNECTIONS = 200;
     private static final int MAX_THREADS = 10;
     private static final int TIMEOUT_MILLIS = 5_000;
+    private static final List<String> METHODS = List.of("GET", "HEAD");
     private static final List<Operation<?>> CHECKS = List.of(
             HealthOperations.IN_SERVICE,
             HealthOperations.CONNECTION_LIMIT,
@@ -100,7 +101,7 @@ final class HealthPort {
     }
 
     private ResponseEntity<Object> respondTo(Request request) {
-        if (!"GET".equals(request.getMethod()) || request.getQueryString() != null) {
+        if (!METHODS.contains(request.getMethod()) || request.getQueryString() != null) {
             return NOT_FOUND;
         }
         return CHECKS.stream()

@@ -80,6 +80,10 @@ class HealthApiTest extends WithoutBrowserTest {
                     .build();
             NODE.shows(CHECKS + check, OK);
             assertThat(send(probe).body()).isEqualTo("{\"status\":\"ok\"}");
+            HttpRequest head = HttpRequest.newBuilder(probe.uri())
+                    .method("HEAD", HttpRequest.BodyPublishers.noBody())
+                    .build();
+            assertThat(send(head).statusCode()).isEqualTo(200);
             NODE.on("GET " + CHECKS + check, request -> STOPPED);
             assertThat(send(probe).statusCode()).isEqualTo(503);
         }
