@@ -24,7 +24,7 @@ async function main(basePath: string, name: string) {
   const body = await queues.getQueuesByVhostByNameMessagesByIdBody({vhost, name, id: messages[0].id});
   console.log(`body [${new Int8Array(await body.arrayBuffer()).join(', ')}]`);
 
-  const queueDeclaration = {durable: true, arguments: {xMaxLength: 5, 'x-owner': 'shop'}};
+  const queueDeclaration = {durable: true, arguments: {'x-max-length': 5, 'x-owner': 'shop'}};
   await queues.putQueuesByVhostByName({vhost, name: `${name}-declared`, queueDeclaration});
 }
 

@@ -13,10 +13,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Generates clients from the served OpenAPI document with default options, compiles them unchanged, and uses them. */
+/** Generates clients from the served OpenAPI document as the manual says, compiles them unchanged, and uses them. */
 @OnSharedCluster
 class GeneratedClientsIT {
     /** Not valid UTF-8. */
@@ -37,7 +36,7 @@ class GeneratedClientsIT {
 
     @Test
     void typeScriptClientWorks(@TempDir Path directory) throws Exception {
-        OpenApiTools tools = generate("typescript-fetch", directory);
+        OpenApiTools tools = generate(directory, "typescript-fetch --type-mappings QueueArguments=object");
         Files.copy(Path.of(OpenApiTools.path("main.ts")), directory.resolve("main.ts"));
         tools.run(
                 OpenApiTools.path("node_modules/.bin/tsc"),
@@ -53,7 +52,7 @@ class GeneratedClientsIT {
 
     @Test
     void javaClientWorks(@TempDir Path directory) throws Exception {
-        OpenApiTools tools = generate("java", directory);
+        OpenApiTools tools = generate(directory, "java");
         try (Stream<Path> files = Files.walk(directory.resolve("src/main/java"))) {
             Files.write(
                     directory.resolve("sources"),
@@ -77,18 +76,12 @@ class GeneratedClientsIT {
         assertClientWorks(tools, "generated-java", "java", "-cp", classPath, "Main");
     }
 
-    private static OpenApiTools generate(String generator, Path directory) throws Exception {
+    private static OpenApiTools generate(Path directory, String generatorAndOptions) throws Exception {
         OpenApiTools tools = new OpenApiTools(Cluster.shared(), directory);
-        tools.run(
-                "java",
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                OpenApiTools.path("target/generator.jar"),
-                "generate",
-                "-g",
-                generator,
-                "-i",
-                "openapi.json");
+        tools.run(Stream.concat(
+                        Stream.of("java", "-XX:TieredStopAtLevel=1", "-jar", OpenApiTools.path("target/generator.jar")),
+                        Stream.of(("generate -i openapi.json -g " + generatorAndOptions).split(" ")))
+                .toArray(String[]::new));
         return tools;
     }
 
@@ -112,12 +105,8 @@ class GeneratedClientsIT {
                             "body [0, -1, -61, 10]");
             assertThat(cluster.get("/api/policies/%2F/" + queue).path("definition"))
                     .isEqualTo(new JsonMapper().valueToTree(Map.of("ha-mode", "exactly", "ha-params", 2)));
-            JsonNode arguments =
-                    cluster.get("/api/queues/%2F/" + queue + "-declared").path("arguments");
-            assertThat(arguments.path("x-max-length").asInt(0)).isEqualTo(5);
-            assertThat(arguments.path("x-owner").asString("")).isEqualTo("shop");
-            // Whatever else the client has sent does not make the queue inequivalent.
-            channel.queueDeclare(queue + "-declared", true, false, false, Map.of("x-max-length", 5));
+            assertThat(cluster.get("/api/queues/%2F/" + queue + "-declared").path("arguments"))
+                    .isEqualTo(new JsonMapper().valueToTree(Map.of("x-max-length", 5, "x-owner", "shop")));
         } finally {
             cluster.api("DELETE", "/api/queues/%2F/" + queue + "-declared", "");
             cluster.api("DELETE", "/api/policies/%2F/" + queue, "");
