@@ -10,6 +10,8 @@ import io.leveret.model.api.ClusterOperations;
 import io.leveret.model.api.DefinitionOperations;
 import io.leveret.model.api.Operation.Call;
 import io.leveret.model.api.ParameterOperations;
+import io.leveret.model.view.ImportReport;
+import io.leveret.model.view.ImportedObject.Result;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
@@ -72,7 +74,7 @@ public final class BackupRestorer {
         if (!previousRun.has("id")) {
             queues.forEach(BackupRestorer::requireEmpty);
         }
-        call.send(IMPORT.withBody(withoutBridges(definitions)));
+        warnOfReplacedObjects(call.send(IMPORT.with("report", "true").withBody(withoutBridges(definitions))));
         saveProgress(id, finishedQueues, false);
         for (QueueRestorer queue : queues) {
             restoreQueue(queue, definitions);
@@ -98,6 +100,18 @@ public final class BackupRestorer {
         call.send(IMPORT.withBody(definitions));
         saveProgress(id, finishedQueues, true);
         call.printResult("The restore is complete: " + manifest.describeContent() + ".", report("ok", queues));
+    }
+
+    /** In a cluster that is in use, these may be newer policies or passwords. */
+    private void warnOfReplacedObjects(JsonNode response) {
+        ImportReport report = ControlClient.JSON.treeToValue(response, ImportReport.class);
+        int count = report.counts().getOrDefault(Result.UPDATED.word(), 0);
+        if (count > 0) {
+            call.warn("The backup has replaced " + count + " of the cluster's definitions, which were different.");
+            report.objects().stream()
+                    .filter(object -> object.result() == Result.UPDATED)
+                    .forEach(object -> call.warn(object.line()));
+        }
     }
 
     /** Restores a queue's messages. Redeclares the queue if it has expired while other queues were restored. */

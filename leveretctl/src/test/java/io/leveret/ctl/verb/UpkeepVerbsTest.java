@@ -34,6 +34,8 @@ class UpkeepVerbsTest extends CtlTest {
                 "200 []",
                 "GET /queues",
                 "200 []",
+                "POST /definitions?restore=true&report=true",
+                "200 {\"imported\":true,\"counts\":{},\"objects\":[],\"omitted\":0}",
                 "POST /definitions?restore=true",
                 "204",
                 READ,

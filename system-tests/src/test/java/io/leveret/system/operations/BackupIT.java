@@ -160,6 +160,22 @@ class BackupIT {
         }
     }
 
+    @Test
+    void namesTheDefinitionsThatItReplaces() throws Exception {
+        String backup = directory.resolve("replacing").toString();
+        ctl("set_policy", "raised", "^none$", "{\"max-length\":1}");
+        ctl("set_policy", "same", "^none$", "{\"max-length\":1}");
+        ctl("backup", backup, "--queue-pattern", "^none$");
+        ctl("set_policy", "raised", "^none$", "{\"max-length\":2}");
+
+        Output output = cluster.ctl(1, "restore", backup);
+
+        assertThat(output.code()).as(output.err()).isZero();
+        assertThat(output.err())
+                .contains("replaced 1 of the cluster's definitions", "'raised' in vhost '/'")
+                .doesNotContain("'same'");
+    }
+
     /** Release 0.3.0 wrote it. The queue had one unacked message beside the two that its limit allows. */
     @Test
     void aBackupOfFormat1IsRestored() throws Exception {
