@@ -120,7 +120,9 @@ final class PlacementEffects {
             case STAYS_UNSYNCHRONISED ->
                 Wording.of("will have a mirror without the backlog until you synchronise it")
                         .because("ha-sync-mode is manual. Run sync_queue, or set it to automatic");
-            case NO_MIRROR -> Wording.of("will have no mirror").because("the policy finds no second node");
+            case NO_MIRROR ->
+                Wording.of("will have no mirror")
+                        .because("the policy finds no second node, or the only replica is down");
             case COPIES_BACKLOG ->
                 Wording.of("will copy the backlog to each new mirror").counting("byte");
             case MOVES_LEADER ->
