@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import io.leveret.system.devices.MqttScenario;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Programs;
@@ -21,8 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Upgrades a cluster of 1.2.0 under load, with the commands that the manual prints. Waiting retries, deduplication keys,
- * pending dead letters and pauses must survive each step, and a crash of all nodes afterwards.
+ * Upgrades a cluster under load, with the commands that the manual prints. Waiting retries, deduplication keys, pending
+ * dead letters and pauses must survive each step, and a crash of all nodes afterwards. So must the MQTT state and the
+ * silences of a release that has them.
  */
 @Tag("upgrade")
 class QueueStateUpgradeIT {
@@ -37,6 +39,11 @@ class QueueStateUpgradeIT {
         void run(QueueStateFixture fixture, Channel channel) throws Exception;
     }
 
+    /** Checks what depends on the old release, through one node. */
+    private interface ReleaseCheck {
+        void run(int node, int upgradedNodes) throws Exception;
+    }
+
     @AfterEach
     void stop() throws Exception {
         workloads.forEach(RetryingWorkload::close);
@@ -46,8 +53,40 @@ class QueueStateUpgradeIT {
     }
 
     @Test
-    void rollingUpgradePreservesQueueState() throws Exception {
-        startOldCluster();
+    void fromFormatFive() throws Exception {
+        startOldCluster("1.2.0");
+
+        upgradeAndCrash((node, upgradedNodes) -> {
+            if (upgradedNodes > 0 && upgradedNodes < NODES) {
+                assertThat(run(1, "rabbitmqctl list_feature_flags")).contains("pending_dead_letters\tdisabled");
+            }
+            forEachFixture(node, QueueStateFixture::repeatRejections);
+        });
+    }
+
+    @Test
+    void fromFormatSix() throws Exception {
+        startOldCluster("1.3.0");
+        run(1, "leveretctl set_silence mirrored.first.paused growing");
+        run(2, "leveretctl set_silence quorum.last.retrying no_consumer");
+        List<String> silences = silences(1);
+        assertThat(silences).hasSize(2);
+
+        try (MqttStateFixture mqtt = new MqttStateFixture(cluster, NODES)) {
+            upgradeAndCrash((node, upgradedNodes) -> {
+                assertThat(silences(node)).isEqualTo(silences);
+                mqtt.verify(node, upgradedNodes);
+            });
+            mqtt.drainAndVerify();
+        }
+    }
+
+    private List<String> silences(int node) throws Exception {
+        return run(node, "leveretctl --silent list_silences").lines().sorted().toList();
+    }
+
+    private void upgradeAndCrash(ReleaseCheck check) throws Exception {
+        check.run(2, 0);
         verify("before the upgrade", 2);
 
         upgrade(1);
@@ -56,18 +95,17 @@ class QueueStateUpgradeIT {
         for (QueueStateFixture fixture : createReplicatedFixtures("moved", 1)) {
             fixture.moveLeadersTo(2);
         }
-        forEachFixture(1, QueueStateFixture::repeatRejections);
+        check.run(1, 1);
         verify("with one upgraded node", 1);
 
         upgrade(2);
-        assertThat(run(1, "rabbitmqctl list_feature_flags")).contains("pending_dead_letters\tdisabled");
-        forEachFixture(3, QueueStateFixture::repeatRejections);
+        check.run(3, 2);
         verify("with two upgraded nodes", 3);
 
         upgrade(3);
         await().untilAsserted(() ->
                 assertThat(run(3, "rabbitmqctl list_feature_flags")).doesNotContain("disabled"));
-        forEachFixture(3, QueueStateFixture::repeatRejections);
+        check.run(3, NODES);
         run(3, "rabbitmq-upgrade post_upgrade");
         verify("with the flags enabled", 3);
 
@@ -77,6 +115,7 @@ class QueueStateUpgradeIT {
         cluster.startTheDead();
         awaitSynchronisation(1, "rabbitmqctl cluster_status");
         verify("after a crash of all nodes", 2);
+        check.run(2, NODES);
 
         QueueStateFixture.removeLimitsAndDelays(cluster);
         forEachFixture(1, QueueStateFixture::unblock);
@@ -86,11 +125,11 @@ class QueueStateUpgradeIT {
         forEachFixture(1, QueueStateFixture::drainAndVerify);
     }
 
-    private void startOldCluster() throws Exception {
+    private void startOldCluster(String version) throws Exception {
         // Otherwise the first upgraded node would stay down while its startup cache is written.
         Programs.node(BrokerCluster.HOME);
-        oldRelease = Release.of("1.2.0").build();
-        cluster = Cluster.startFrom(oldRelease, "queue-state-upgrade", NODES);
+        oldRelease = Release.of(version).build();
+        cluster = Cluster.startFrom(oldRelease, "queue-state-upgrade", NODES, MqttScenario.SETTINGS, null);
         cluster.policy("mirrored", "^mirrored", "{\"ha-mode\":\"all\",\"ha-sync-mode\":\"automatic\"}");
         QueueStateFixture.limitTargets(cluster);
         createReplicatedFixtures("first", 1);
