@@ -45,6 +45,10 @@ final class ExactlyOnceHistory {
         acknowledged.add(report);
     }
 
+    synchronized int acknowledgedCount() {
+        return acknowledged.size();
+    }
+
     synchronized void onDelivered(String subscriber, Report report) {
         inboxes.get(subscriber).merge(report, 1, Integer::sum);
     }

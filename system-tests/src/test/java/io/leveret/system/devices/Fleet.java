@@ -299,6 +299,11 @@ public final class Fleet implements AutoCloseable {
                         pauses[pauses.length - 1]);
     }
 
+    /** Returns the number of acknowledged QoS 2 messages, each of which {@link #verify} expects at every QoS 2 subscriber. */
+    public int exactlyOnceCount() {
+        return exactlyOnce.acknowledgedCount();
+    }
+
     /** Counts the QoS 2 messages, and the duplicates that the outages permit. */
     public String exactlyOnceSummary(Collection<Outage> outages) {
         return exactlyOnce.summary(outages);

@@ -3,6 +3,7 @@ package io.leveret.system.endurance;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,6 +21,9 @@ final class Accounts {
     /** Longer than any fault and its recovery, which may redeliver an acked message. */
     static final long RETENTION_MILLIS = 600_000;
 
+    /** The time after an outage in which a node may still pass on what it had before. */
+    static final long STALE_MILLIS = 5_000;
+
     private static final int MAX_EXAMPLES = 10;
     private static final long NEVER = -1;
 
@@ -27,6 +31,13 @@ final class Accounts {
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private final Map<Flow, Map<String, Long>> counts = new EnumMap<>(Flow.class);
     private final List<String> violations = new ArrayList<>();
+    /** The message that each ordered group has advanced to. */
+    private final Map<String, Entry> groupHeads = new HashMap<>();
+
+    private final List<LateDelivery> lateDeliveries = new ArrayList<>();
+
+    /** A delivery after a later message of the same ordered group. */
+    private record LateDelivery(Flow flow, int node, long millis, String description) {}
 
     private static final class Entry {
         final Message message;
@@ -37,6 +48,7 @@ final class Accounts {
         int deliveries;
         int deliveredAttempt;
         boolean isSettled;
+        boolean wasGroupHead;
 
         Entry(Message message, long sentAt) {
             this.message = message;
@@ -81,6 +93,39 @@ final class Accounts {
             entry.confirmedAt = clock.getAsLong();
             entry.confirmingNode = node;
             increment(message.flow(), "confirmed");
+        }
+    }
+
+    /**
+     * Checks a delivery from an ordered queue. A message is known to precede its group's head in the queue if it was
+     * delivered first, or was confirmed before the head was sent.
+     */
+    synchronized void checkOrder(Message message, int node) {
+        Entry entry = entries.get(message.id());
+        Entry head = groupHeads.get(message.group());
+        if (entry == null || entry == head) {
+            return;
+        }
+        if (entry.wasGroupHead || (head != null && entry.confirmedAt != NEVER && entry.confirmedAt < head.sentAt)) {
+            long now = clock.getAsLong();
+            String description = "out of order: at %s, rabbit%d delivered [%s] after [%s]"
+                    .formatted(Instant.ofEpochMilli(now), node, entry, head);
+            lateDeliveries.add(new LateDelivery(message.flow(), node, now, description));
+        } else {
+            entry.wasGroupHead = true;
+            groupHeads.put(message.group(), entry);
+            increment(message.flow(), "in order");
+        }
+    }
+
+    /** Excuses the late deliveries of a node that was frozen or cut off in this time, and may have missed a failover. */
+    synchronized void excuseStaleDeliveries(int node, long fromMillis, long toMillis) {
+        for (Iterator<LateDelivery> iterator = lateDeliveries.iterator(); iterator.hasNext(); ) {
+            LateDelivery late = iterator.next();
+            if (late.node() == node && late.millis() >= fromMillis && late.millis() <= toMillis + STALE_MILLIS) {
+                iterator.remove();
+                increment(late.flow(), "stale");
+            }
         }
     }
 
@@ -186,6 +231,8 @@ final class Accounts {
 
     /** Returns the first violations since the last call. */
     synchronized List<String> takeViolations() {
+        lateDeliveries.forEach(late -> addViolation(late.description()));
+        lateDeliveries.clear();
         List<String> taken = List.copyOf(violations);
         violations.clear();
         return taken;

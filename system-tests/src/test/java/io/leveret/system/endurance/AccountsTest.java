@@ -3,6 +3,7 @@ package io.leveret.system.endurance;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +82,36 @@ class AccountsTest {
         accounts.evict(Accounts.RETENTION_MILLIS);
         accounts.onAcked(message);
         assertThat(accounts.takeViolations()).singleElement().asString().startsWith("resurrected");
+    }
+
+    /** Confirms a message of each group, and then another. Returns the two of the first group. */
+    private List<Message> confirmTwoOfOneGroup(long millisBetween) {
+        Message first = confirm(Flow.EVENTS);
+        IntStream.range(1, Message.GROUPS).forEach(i -> accounts.checkOrder(confirm(Flow.EVENTS), 1));
+        now += millisBetween;
+        return List.of(first, confirm(Flow.EVENTS));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1,001,0", "1,10,1", "1,010,1", "0,10,0", "0,010,1"})
+    void reportsDeliveryAfterLaterMessageOfItsGroup(long millisBetween, String deliveries, int violations) {
+        List<Message> messages = confirmTwoOfOneGroup(millisBetween);
+        deliveries.chars().forEach(digit -> accounts.checkOrder(messages.get(digit - '0'), 1));
+        assertThat(accounts.takeViolations()).hasSize(violations).allMatch(text -> text.startsWith("out of order"));
+    }
+
+    @Test
+    void excusesLateDeliveryOnlyForOutageOfItsNode() {
+        List<Message> messages = confirmTwoOfOneGroup(1);
+        accounts.checkOrder(messages.get(1), 1);
+        accounts.checkOrder(messages.get(0), 2);
+        accounts.checkOrder(messages.get(0), 3);
+        accounts.checkOrder(messages.get(1), 1);
+
+        accounts.excuseStaleDeliveries(2, now - 1, now - 1);
+        accounts.excuseStaleDeliveries(3, now + 1, now + 2);
+        accounts.excuseStaleDeliveries(3, Long.MIN_VALUE, now - Accounts.STALE_MILLIS - 1);
+        assertThat(accounts.takeViolations()).singleElement().asString().contains("rabbit3 delivered");
     }
 
     @Test

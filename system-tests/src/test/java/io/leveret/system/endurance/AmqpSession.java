@@ -64,6 +64,7 @@ final class AmqpSession implements Session {
             AMQP.BasicProperties properties = new AMQP.BasicProperties.Builder()
                     .deliveryMode(2)
                     .messageId(message.id())
+                    .headers(Map.of(Flow.GROUP_HEADER, message.group()))
                     .expiration(message.hasExpiration() ? "2000" : null)
                     .build();
             pending.put(channel.getNextPublishSeqNo(), message);

@@ -8,7 +8,9 @@ import java.util.stream.Collectors;
 enum Flow {
     ORDERS(Protocol.AMQP, Protocol.AMQP, Trait.DEDUPLICATION),
     PAYMENTS(Protocol.STOMP, Protocol.AMQP, Trait.QUORUM, Trait.DEDUPLICATION, Trait.RETRY),
-    JOBS(Protocol.AMQP, Protocol.STOMP, Trait.RETRY),
+    JOBS(Protocol.AMQP, Protocol.STOMP, Trait.RETRY, Trait.FAIR),
+    EVENTS(Protocol.AMQP, Protocol.AMQP, Trait.ORDERED, Trait.DEDUPLICATION, Trait.RETRY),
+    TRANSFERS(Protocol.STOMP, Protocol.STOMP, Trait.QUORUM, Trait.ORDERED, Trait.DEDUPLICATION, Trait.RETRY),
     READINGS(Protocol.MQTT, Protocol.STOMP, Trait.QUORUM, Trait.TTL, Trait.INTERMITTENT),
     ALERTS(Protocol.MQTT, Protocol.AMQP, Trait.DROP_HEAD, Trait.INTERMITTENT),
     COMMANDS(Protocol.STOMP, Protocol.MQTT, Trait.INTERMITTENT),
@@ -18,6 +20,7 @@ enum Flow {
 
     static final String VHOST = "endurance";
     static final String DEAD_LETTERS = "failed";
+    static final String GROUP_HEADER = "group";
     static final long TTL_MILLIS = 8_000;
     /** Longer than a record stays in the write-ahead log, so that the journal writes and compacts segments. */
     static final long BACKLOG_MILLIS = 720_000;
@@ -39,6 +42,9 @@ enum Flow {
                 + "'ha-keep-unacked':true"),
         RETRY("'delayed-retry-type':'all','delayed-retry-multiplier':2,'delivery-count-mode':'explicit',"
                 + "'delayed-retry-min':" + MIN_RETRY_MILLIS + ",'delivery-limit':" + DELIVERY_LIMIT + DEAD_LETTERING),
+        /** Needs deduplication, because a resent copy would join its group at the end. */
+        ORDERED("'message-group-header':'" + GROUP_HEADER + "'"),
+        FAIR("'message-group-header':'" + GROUP_HEADER + "','message-group-mode':'fair'"),
         TTL("'message-ttl':" + TTL_MILLIS + DEAD_LETTERING),
         DROP_HEAD("'max-length':100" + DEAD_LETTERING),
         REJECT_PUBLISH("'max-length':200,'overflow':'reject-publish'"),

@@ -12,6 +12,8 @@ import java.util.SplittableRandom;
  */
 record Message(Flow flow, long number, int attempt) {
     private static final int MAX_HEADER_BYTES = 64;
+    /** Few enough for most retries to have a successor waiting, and prime, so that all groups have failing messages. */
+    static final int GROUPS = 37;
 
     /** @throws IllegalArgumentException if any byte differs from what was published */
     static Message decode(byte[] body) {
@@ -48,6 +50,11 @@ record Message(Flow flow, long number, int attempt) {
 
     String id() {
         return flow + "-" + number;
+    }
+
+    /** Returns the group key, which all messages have, and only some queues use. */
+    String group() {
+        return flow + "-group-" + number % GROUPS;
     }
 
     Message nextAttempt() {

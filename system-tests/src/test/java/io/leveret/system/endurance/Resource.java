@@ -4,8 +4,11 @@ import java.util.List;
 
 /** A resource of a node, with the limit for any sample and for its growth after the warm-up. */
 enum Resource {
-    /** The Raft log and the timeline add about 0.2 MiB per round until they reach their bounds. */
     LIVE_HEAP_MIB(192, 8),
+    /** The index of the Raft log, which a snapshot has just truncated. */
+    RAFT_ENTRIES(40_000, 5_000),
+    /** Only the events of the cluster, which come too slowly to fill their topic, still add entries. */
+    TIMELINE_ENTRIES(14_000, 1_000),
     /** The production checklist allows twice the heap. Below that, the collector may commit more at any time. */
     RESIDENT_MIB(1024, Double.POSITIVE_INFINITY),
     /** A fault adds up to 40 pooled threads, which end when they are idle. */

@@ -21,6 +21,8 @@ public final class ResourceMonitor {
     /** The node whose growth is checked. It must not restart before that. */
     public static final int SURVIVOR = 1;
 
+    private static final String RAFT_ENTRY_CLASS = "org.apache.ratis.server.raftlog.segmented.LogSegment$LogRecord";
+    private static final String TIMELINE_ENTRY_CLASS = "io.leveret.node.control.timeline.TimelineLog$StoredEntry";
     private static final double MIB = 1 << 20;
     private static final int MIN_REPORTED_OBJECTS = 10;
 
@@ -77,6 +79,8 @@ public final class ResourceMonitor {
         File data = cluster.data(node).toFile();
         return switch (resource) {
             case LIVE_HEAP_MIB -> heap.bytes() / MIB;
+            case RAFT_ENTRIES -> heap.objects().getOrDefault(RAFT_ENTRY_CLASS, Long.MAX_VALUE);
+            case TIMELINE_ENTRIES -> timelineEntries(heap);
             case RESIDENT_MIB -> Footprint.resident(cluster.pid(node)) / MIB;
             case THREADS -> new File("/proc/" + cluster.pid(node) + "/task").list().length;
             case DESCRIPTORS -> new File("/proc/" + cluster.pid(node) + "/fd").list().length;
@@ -86,13 +90,21 @@ public final class ResourceMonitor {
         };
     }
 
-    /** Sums the sizes of the matching files. Unlike {@link Files#walk}, it tolerates concurrent deletions. */
-    private static long bytes(File file, String namePattern) {
+    static long timelineEntries(ClassHistogram heap) {
+        return heap.objects().getOrDefault(TIMELINE_ENTRY_CLASS, Long.MAX_VALUE);
+    }
+
+    private static long bytes(File directory, String namePattern) {
+        return files(directory, namePattern).mapToLong(File::length).sum();
+    }
+
+    /** Finds the matching files. Unlike {@link Files#walk}, it tolerates concurrent deletions. */
+    static Stream<File> files(File file, String namePattern) {
         File[] children = file.listFiles();
         if (children == null) {
-            return file.getName().matches(namePattern) ? file.length() : 0;
+            return file.getName().matches(namePattern) ? Stream.of(file) : Stream.empty();
         }
-        return Stream.of(children).mapToLong(child -> bytes(child, namePattern)).sum();
+        return Stream.of(children).flatMap(child -> files(child, namePattern));
     }
 
     /** Reports the survivor's growth, and returns the resources that have not levelled off. */

@@ -47,6 +47,7 @@ final class StompSession implements Session {
                     "persistent:true",
                     "content-length:" + body.length,
                     "amqp-message-id:" + message.id(),
+                    Flow.GROUP_HEADER + ":" + message.group(),
                     "receipt:" + message.id());
         }
         for (Message message : batch) {

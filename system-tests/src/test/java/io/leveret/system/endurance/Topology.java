@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Cluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /** Declares the queues and policies of all {@link Flow}s, and checks them through the HTTP API. Not thread-safe. */
 public final class Topology {
@@ -15,16 +20,24 @@ public final class Topology {
     private static final String MIRRORING = """
             {"ha-mode":"all","ha-sync-mode":"automatic","ha-promote-on-failure":"when-synced","ha-min-in-sync":2}""";
 
+    private static final String TWO_REPLICAS = "'ha-mode':'exactly','ha-params':2";
     private static final List<String> POLICY_EDITS = List.of(
-            "'ha-mode':'exactly','ha-params':2",
+            TWO_REPLICAS,
             "'queue-mode':'lazy'",
             "'delayed-retry-max':2000",
             "'ha-keep-unacked':true",
             "'ha-sync-batch-size':50");
+    /** Followed by the number of applies, this names the top policy and an unused queue. */
+    private static final String EDITED = "edited-";
+    /** Omits MQTT sessions, and the backlog, whose replicas must stay for samples to be comparable. */
+    private static final String EDITED_QUEUES = "^(?!mqtt-|" + Flow.ARCHIVE.queue() + ")";
+
+    private static final JsonMapper JSON = JsonMapper.shared();
     private static final long MAX_AGE_SECONDS = 120;
 
     private final Cluster cluster;
     private int editIndex;
+    private int applies;
 
     public Topology(Cluster cluster) {
         this.cluster = cluster;
@@ -36,6 +49,7 @@ public final class Topology {
         putPolicy("ha", "^(?!mqtt-)", 0, MIRRORING); // sessions are mirrored by default
         send("PUT", "exchanges/%s/" + Flow.DEAD_LETTERS, "{'type':'fanout','durable':true}");
         declareQueue(Flow.DEAD_LETTERS, "classic", Flow.DEAD_LETTERS);
+        declareQueue(EDITED + applies, "classic", "amq.topic");
         for (Flow flow : Flow.values()) {
             if (!flow.policyKeys().isEmpty()) {
                 putPolicy(flow.topic(), "^" + flow.queue() + "$", 0, "{'inherit':true," + flow.policyKeys() + "}");
@@ -55,12 +69,52 @@ public final class Topology {
         send("POST", "bindings/%s/e/" + exchange + "/q/" + name, "{'routing_key':'" + name + "'}");
     }
 
-    /** Replaces the top policy, and returns its keys. It omits MQTT sessions, and the backlog, whose replicas must stay for samples to be comparable. */
+    /** Replaces the top policy through the HTTP API, and returns its keys. */
     public String editPolicy(Random random) throws Exception {
         editIndex = (editIndex + random.nextInt(1, POLICY_EDITS.size())) % POLICY_EDITS.size();
-        String keys = POLICY_EDITS.get(editIndex);
-        putPolicy("edited", "^(?!mqtt-|" + Flow.ARCHIVE.queue() + ")", 1, "{'inherit':true," + keys + "}");
-        return keys;
+        putPolicy(EDITED + applies, EDITED_QUEUES, 1, editedDefinition());
+        return POLICY_EDITS.get(editIndex);
+    }
+
+    /**
+     * As {@link #editPolicy}, but by exporting, editing and applying the definitions. The policy and an unused queue get new
+     * names, so that the old ones are pruned.
+     */
+    public String applyPolicy(Random random) throws Exception {
+        editIndex = (editIndex + random.nextInt(1, POLICY_EDITS.size())) % POLICY_EDITS.size();
+        String oldName = EDITED + applies;
+        String newName = EDITED + ++applies;
+        int node = 1 + random.nextInt(Traffic.NODES);
+        Path file = cluster.directory().resolve("definitions.json");
+        cluster.ctlOrFail(node, "export_definitions", "--stable", file.toString());
+        JsonNode definitions = JSON.readTree(Files.readString(file).replace('"' + oldName + '"', '"' + newName + '"'));
+        for (JsonNode policy : definitions.path("policies")) {
+            if (name(policy).equals(newName)) {
+                ((ObjectNode) policy)
+                        .set("definition", JSON.readTree(editedDefinition().replace('\'', '"')));
+            }
+        }
+        JSON.writeValue(file, definitions);
+        cluster.ctlOrFail(node, "apply", "--yes", "--prune", "policies,queues,bindings", file.toString());
+        for (String kind : List.of("policies", "queues")) {
+            Awaitility.await()
+                    .untilAsserted(() -> assertThat(cluster.get("/api/" + kind + "/" + Flow.VHOST))
+                            .map(Topology::name)
+                            .contains(newName)
+                            .doesNotContain(oldName));
+        }
+        return POLICY_EDITS.get(editIndex) + " by apply";
+    }
+
+    /** Replaces the edit with two replicas, with which {@code ha-min-in-sync} makes the loss of a node unsafe. */
+    public void mirrorToAllNodes(Random random) throws Exception {
+        if (POLICY_EDITS.get(editIndex).equals(TWO_REPLICAS)) {
+            editPolicy(random);
+        }
+    }
+
+    private String editedDefinition() {
+        return "{'inherit':true," + POLICY_EDITS.get(editIndex) + "}";
     }
 
     /** Spreads the leaders, which would otherwise gather on the node that is not killed. */
@@ -103,6 +157,19 @@ public final class Topology {
             long heldSeconds = name(queue).equals(Flow.ARCHIVE.queue()) ? Flow.BACKLOG_MILLIS / 1000 : 0;
             return queue.path("oldest_message_age_seconds").asDouble(0) > heldSeconds + MAX_AGE_SECONDS;
         }));
+    }
+
+    /** Describes the queues that should have message groups, and report fewer than two. */
+    public List<String> ungroupedQueues() throws Exception {
+        List<String> grouped = Stream.of(Flow.values())
+                .filter(flow -> flow.has(Flow.Trait.ORDERED) || flow.has(Flow.Trait.FAIR))
+                .map(Flow::queue)
+                .toList();
+        return describe(
+                "no groups",
+                flowQueues()
+                        .filter(queue -> grouped.contains(name(queue))
+                                && queue.path("message_groups").asInt(0) < 2));
     }
 
     public List<String> nonEmptyQueues() throws Exception {

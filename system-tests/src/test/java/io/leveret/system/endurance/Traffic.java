@@ -3,6 +3,7 @@ package io.leveret.system.endurance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.rabbitmq.client.ShutdownSignalException;
+import io.leveret.system.devices.Outage;
 import io.leveret.system.harness.Cluster;
 import io.leveret.system.harness.Pause;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
@@ -61,6 +63,9 @@ public final class Traffic implements AutoCloseable {
                 clients.add(new Receiver(flow.topic(), flow.consumer, Habit.STEADY));
                 clients.add(new Receiver(flow.topic(), flow.consumer, Habit.ROAMING));
             }
+            if (flow.has(Flow.Trait.ORDERED)) {
+                clients.add(new Receiver(flow.topic(), flow.consumer, Habit.INTERMITTENT));
+            }
         }
         clients.forEach(threads::execute);
     }
@@ -83,6 +88,15 @@ public final class Traffic implements AutoCloseable {
     /** See {@link Accounts#overdue}. */
     public List<String> overdueMessages(long millis) {
         return accounts.overdue(millis);
+    }
+
+    /** See {@link Accounts#excuseStaleDeliveries}. */
+    public void onOutage(Outage outage) {
+        accounts.excuseStaleDeliveries(outage.node(), toWallClock(outage.from()), toWallClock(outage.to()));
+    }
+
+    private static long toWallClock(long nanos) {
+        return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
     }
 
     /** Evicts the messages that were settled long before this time, and returns the new violations. */
@@ -240,6 +254,9 @@ public final class Traffic implements AutoCloseable {
                 return Session.Verdict.ACK;
             }
             assertThat(message.flow().topic()).as("queue of %s", message).isEqualTo(topic);
+            if (message.flow().has(Flow.Trait.ORDERED)) {
+                accounts.checkOrder(message, node);
+            }
             boolean failsThisTime = message.flow().has(Flow.Trait.RETRY) && random.nextInt(20) == 0;
             if (failsThisTime || message.isPoison() || message.isInvalid()) {
                 accounts.onFailed(message);

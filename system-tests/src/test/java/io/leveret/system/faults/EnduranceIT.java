@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.devices.Fleet;
+import io.leveret.system.devices.Outage;
+import io.leveret.system.endurance.BoundFiller;
 import io.leveret.system.endurance.ResourceMonitor;
 import io.leveret.system.endurance.Topology;
 import io.leveret.system.endurance.Traffic;
@@ -21,9 +23,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -46,7 +50,7 @@ class EnduranceIT {
     private static final long ROUND_SECONDS = Long.getLong("endurance.round.seconds", Math.min(180, SECONDS / 6));
     private static final boolean KEEPS_GOING = Boolean.getBoolean("endurance.keepGoing");
     /** In a shorter run, the write-ahead log, the backlog and the deduplication windows are still filling. */
-    private static final long MIN_SECONDS_FOR_GROWTH = 1_800;
+    private static final boolean CHECKS_GROWTH = SECONDS >= 1_800;
 
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
     private static final Map<String, String> SETTINGS =
@@ -55,11 +59,13 @@ class EnduranceIT {
     private final Random random = new Random(SEED);
     private final List<String> problems = new ArrayList<>();
     private final Deque<AutoCloseable> closeables = new ArrayDeque<>();
+    private final Map<String, Long> counts = new HashMap<>();
     private Lab lab;
     private Cluster cluster;
     private Topology topology;
     private Traffic traffic;
     private ResourceMonitor resources;
+    private BoundFiller filler;
     private PrintStream summary;
     private PrintStream clientLog;
     private long startNanos;
@@ -67,12 +73,13 @@ class EnduranceIT {
 
     @Test
     void accountsForEveryMessageAndLevelsOff() throws Exception {
-        Lab.checkRequirements();
+        Testbed.checkRequirements();
         lab = closeLater(Lab.of(Scene.NODES));
         cluster = closeLater(Cluster.startUntuned("endurance", Scene.NODES, SETTINGS, lab));
         summary = createFile("summary.txt");
         clientLog = createFile("clients.log");
         resources = new ResourceMonitor(cluster, createFile("samples.tsv"), this::report);
+        filler = new BoundFiller(cluster);
         topology = new Topology(cluster);
         topology.declare();
         traffic = closeLater(new Traffic(cluster, random.nextLong(), clientLog));
@@ -83,7 +90,7 @@ class EnduranceIT {
             runRounds();
             drain();
             assertThat(problems).isEmpty();
-            report("PASSED " + rounds + " rounds: " + traffic.totals());
+            report("PASSED " + rounds + " rounds: " + totals());
         } catch (Exception | AssertionError e) {
             saveEvidence(e);
             throw e;
@@ -105,26 +112,50 @@ class EnduranceIT {
     }
 
     private void runRounds() throws Exception {
+        awaitNone(topology::ungroupedQueues);
+        if (CHECKS_GROWTH) {
+            filler.fillTimeline();
+            filler.advanceToSnapshot();
+            report("the timeline and the Raft log have reached their bounds");
+            assertThat(elapsed().toSeconds()).as("seconds of warm-up").isLessThan(SECONDS / 4);
+        }
         List<MqttRound.Strike> faults = faultsThatSpareSurvivor();
         while (elapsed().toSeconds() < SECONDS * 3 / 4) {
             if (rounds % faults.size() == 0) {
                 Collections.shuffle(faults, random);
             }
-            runRound(faults.get(rounds % faults.size()));
+            runRound(faults.get(rounds % faults.size()), CHECKS_GROWTH);
         }
-        if (SECONDS >= MIN_SECONDS_FOR_GROWTH) {
+        if (CHECKS_GROWTH) {
             problems.addAll(resources.checkGrowth());
         } else {
             report("the run is too short to check growth");
         }
+        runRound(this::cutPower, false);
+        runRound(scene -> replaceHost(scene, HostReplacement.Way.SAME_NAME), false);
         List<MqttRound.Strike> restarts = List.of(
+                scene -> replaceHost(scene, HostReplacement.Way.NEW_MEMBER),
                 Fault.KILL_ALL::strike,
                 scene -> RoutingFault.ROLLING_RESTART.strike(scene, this::awaitHealthy),
                 Fault.KILL_IN_TURN::strike,
-                Fault.ISOLATE_AND_KILL::strike);
-        for (int i = 0; i == 0 || elapsed().toSeconds() < SECONDS; i++) {
-            runRound(restarts.get(i % restarts.size()));
+                Fault.ISOLATE_AND_KILL::strike,
+                this::cutPower);
+        for (int i = 0; elapsed().toSeconds() < SECONDS; i++) {
+            runRound(restarts.get(i % restarts.size()), false);
         }
+    }
+
+    private void cutPower(Scene scene) throws Exception {
+        scene.cutPower();
+        count("power losses", 1);
+    }
+
+    private void replaceHost(Scene scene, HostReplacement.Way way) throws Exception {
+        // The runbook ends with the check that any node can be lost.
+        topology.mirrorToAllNodes(random);
+        awaitHealthy();
+        new HostReplacement(cluster, scene, pickVictim()).run(way, this::awaitHealthy);
+        count("replaced hosts", 1);
     }
 
     private List<MqttRound.Strike> faultsThatSpareSurvivor() {
@@ -157,27 +188,36 @@ class EnduranceIT {
         return lab.others(ResourceMonitor.SURVIVOR)[random.nextInt(Scene.NODES - 1)];
     }
 
-    private void runRound(MqttRound.Strike fault) throws Exception {
+    /** @param alignsRaftLog whether to sample right after a snapshot, so that the log's size is the same in each sample */
+    private void runRound(MqttRound.Strike fault, boolean alignsRaftLog) throws Exception {
         long endSeconds =
                 Math.min(SECONDS, elapsed().toSeconds() + Math.round(ROUND_SECONDS * random.nextDouble(2, 4) / 3));
-        report("round " + ++rounds + ", with " + topology.editPolicy(random));
+        boolean usesApply = ++rounds % 2 == 0;
+        report("round " + rounds + ", with "
+                + (usesApply ? topology.applyPolicy(random) : topology.editPolicy(random)));
+        count("applies", usesApply ? 1 : 0);
         topology.rebalance();
-        strikeWithFleet(fault);
+        List<Outage> outages = strikeWithFleet(fault);
 
         long healedAt = System.currentTimeMillis();
         awaitHealthy();
         awaitNone(() -> traffic.stalledClients(healedAt));
         awaitNone(() -> traffic.overdueMessages(healedAt));
         awaitNone(topology::stuckQueues);
-        report("recovered: " + traffic.totals());
+        report("recovered: " + totals());
 
         Pause.millis(1_000 * (endSeconds - elapsed().toSeconds()));
+        if (alignsRaftLog) {
+            filler.advanceToSnapshot();
+            report("rabbit" + ResourceMonitor.SURVIVOR + " has taken a Raft snapshot");
+        }
+        outages.forEach(traffic::onOutage);
         checkpoint(healedAt);
         check(resources.sample(elapsed()));
     }
 
     /** Each round has a new fleet, because a fleet keeps its whole history. */
-    private void strikeWithFleet(MqttRound.Strike fault) throws Exception {
+    private List<Outage> strikeWithFleet(MqttRound.Strike fault) throws Exception {
         try (Fleet fleet = new Fleet(cluster, Scene.NODES, random.nextLong())) {
             MqttRound round = new MqttRound(cluster, lab, fleet, random.nextLong());
             LocalTime start = LocalTime.now();
@@ -189,6 +229,8 @@ class EnduranceIT {
             }
             cluster.clearVhost();
             fleet.deleteRetained();
+            count("QoS 2", fleet.exactlyOnceCount());
+            return round.outages();
         }
     }
 
@@ -197,9 +239,21 @@ class EnduranceIT {
         awaitNone(() -> traffic.overdueMessages(Long.MAX_VALUE));
         awaitNone(topology::nonEmptyQueues);
         checkpoint(Long.MAX_VALUE);
-        assertThat(traffic.totals())
+        assertThat(totals())
                 .as("each rule has applied")
-                .containsKeys("acked", "rejected", "delivery_limit", "expired", "maxlen", "discarded", "resent");
+                .containsKeys("acked", "rejected", "delivery_limit", "expired", "maxlen", "discarded", "resent")
+                .containsKeys("in order", "QoS 2", "applies", "power losses", "replaced hosts")
+                .doesNotContainValue(0L);
+    }
+
+    private void count(String counter, long amount) {
+        counts.merge(counter, amount, Long::sum);
+    }
+
+    private Map<String, Long> totals() {
+        Map<String, Long> totals = new TreeMap<>(counts);
+        totals.putAll(traffic.totals());
+        return totals;
     }
 
     private void checkpoint(long millis) {

@@ -3,6 +3,7 @@ package io.leveret.system.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.leveret.system.devices.Fleet;
+import io.leveret.system.devices.Outage;
 import io.leveret.system.harness.BrokerCluster;
 import io.leveret.system.harness.Lab;
 import java.time.LocalTime;
@@ -118,6 +119,10 @@ final class MqttRound {
     /** Returns what the round has done so far, and when. */
     String timeline() {
         return scene.story();
+    }
+
+    List<Outage> outages() {
+        return scene.outages();
     }
 
     boolean hasTimedOut() {

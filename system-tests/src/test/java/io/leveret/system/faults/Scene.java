@@ -241,6 +241,18 @@ final class Scene {
         lab.forget(cluster.data(node));
     }
 
+    /** Kills all nodes, so that none notices another's end. Their disks lose what was not synced. */
+    void cutPower() throws Exception {
+        for (int node = 1; node <= NODES; node++) {
+            freeze(node);
+        }
+        for (int node = 1; node <= NODES; node++) {
+            kill(node);
+        }
+        lab.cutPower();
+        says("all disks have lost what was not synced");
+    }
+
     /** The node's wall clock jumps forward or back, by seconds or by hours. */
     void shiftClock(int node) throws IOException {
         long seconds = (long) Math.pow(10, 1 + 4 * random.nextDouble()) * (random.nextBoolean() ? 1 : -1);

@@ -148,7 +148,7 @@ public final class Cluster extends BrokerCluster {
         return started(cluster);
     }
 
-    /** As {@link #start}, but with the product's JVM options and event loops, and without the lab's small disks, which shorten the journal. */
+    /** As {@link #start}, but with the product's JVM options and event loops, and with disks that do not shorten the journal. */
     public static Cluster startUntuned(String name, int count, Map<String, String> settings, Lab lab)
             throws IOException, InterruptedException {
         Cluster cluster = new Cluster(name, count, settings, lab);
@@ -218,8 +218,10 @@ public final class Cluster extends BrokerCluster {
                 cluster.launchAdmin(IntStream.rangeClosed(1, cluster.nodes.size()));
             }
             for (int i = 1; i <= count; i++) {
-                if (lab != null && cluster.isTuned) {
-                    lab.mountDisk(Files.createDirectories(cluster.data(i)));
+                if (lab != null) {
+                    lab.mountDisk(
+                            Files.createDirectories(cluster.data(i)),
+                            cluster.isTuned ? Lab.SMALL_DISK_MEGABYTES : Lab.LARGE_DISK_MEGABYTES);
                 }
                 cluster.launch(i);
             }
@@ -333,6 +335,12 @@ public final class Cluster extends BrokerCluster {
     public void launchJoining(int node, int other) throws IOException {
         String control = host(other) + ":" + controlPort(other);
         launch(node, Map.of("LEVERET_INITIAL_MEMBERS", member(node), "LEVERET_JOIN", control));
+    }
+
+    /** As {@link #launchJoining}, but the node keeps its list of all members. */
+    public void launchReplacement(int node, int other) throws IOException {
+        String control = host(other) + ":" + controlPort(other);
+        launch(node, Map.of("LEVERET_INITIAL_MEMBERS", members(node), "LEVERET_JOIN", control));
     }
 
     private void launch(int node, Map<String, String> discovery) throws IOException {

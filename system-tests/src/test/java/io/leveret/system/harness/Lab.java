@@ -26,16 +26,22 @@ import java.util.stream.Stream;
  * {@code mkfs.ext4} and {@code cc}.
  */
 public final class Lab implements AutoCloseable {
+    /** A test can fill it, and it shortens the journal. */
+    static final int SMALL_DISK_MEGABYTES = 400;
+    /** Enough for the default journal and free space limit. The image is sparse. */
+    static final int LARGE_DISK_MEGABYTES = 6_000;
+
     private static final String SUBNET = "10.78.0.";
     private static final int TESTS = 254;
-    private static final int DISK_MEGABYTES = 400;
     private static final String PREFIX = "leveret-";
     private static final String SWITCH = PREFIX + "switch";
+    private static final String UNSYNCED_FILE = "unsynced";
 
     private final int nodes;
     private final List<Path> disks = new ArrayList<>();
     private final Set<Path> frozen = new HashSet<>();
     private final Path clocks;
+    private final Path powerCut;
     private final List<String> preloads = new ArrayList<>();
     private final List<Process> slowLinks = new ArrayList<>();
 
@@ -43,6 +49,7 @@ public final class Lab implements AutoCloseable {
         this.nodes = nodes;
         clocks = Files.createTempDirectory("leveret-clocks");
         preloads.add(Preload.library("wrong-clock", clocks).toString());
+        powerCut = Preload.program("power-cut", clocks);
     }
 
     /** Fails the test on a machine that cannot have a lab. Disks need more. */
@@ -131,12 +138,37 @@ public final class Lab implements AutoCloseable {
     }
 
     /** Gives the node a disk of its own at this directory, which must exist. */
-    void mountDisk(Path directory) throws IOException, InterruptedException {
-        run("truncate", "-s", DISK_MEGABYTES + "M", image(directory));
+    void mountDisk(Path directory, int megabytes) throws IOException, InterruptedException {
+        run("truncate", "-s", megabytes + "M", image(directory));
         run("mkfs.ext4", "-q", image(directory));
         mount(directory);
         run("rmdir", directory.resolve("lost+found").toString());
         disks.add(directory);
+    }
+
+    /** Replaces the disk with an empty one of the same size. The node must have ended. */
+    public void replaceDisk(Path directory) throws IOException, InterruptedException {
+        Path image = Path.of(image(directory));
+        int megabytes = (int) (Files.size(image) >> 20);
+        run("umount", directory.toString());
+        disks.remove(directory);
+        Files.delete(image);
+        mountDisk(directory, megabytes);
+    }
+
+    /** Makes all disks lose what was not synced, and checks that they do. The nodes must have ended. */
+    public void cutPower() throws IOException, InterruptedException {
+        for (Path disk : disks) {
+            Files.writeString(disk.resolve(UNSYNCED_FILE), "lost");
+            run(powerCut.toString(), disk.toString());
+        }
+        for (Path disk : disks) {
+            run("umount", disk.toString());
+            mount(disk);
+            Path unsynced = disk.resolve(UNSYNCED_FILE);
+            assertThat(unsynced.toFile().length()).as("bytes in %s", unsynced).isZero();
+            Files.deleteIfExists(unsynced);
+        }
     }
 
     private static void mount(Path directory) throws IOException, InterruptedException {

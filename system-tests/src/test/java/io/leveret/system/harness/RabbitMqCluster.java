@@ -130,7 +130,7 @@ public final class RabbitMqCluster extends BrokerCluster {
             for (int node = 1; node <= cluster.count; node++) {
                 Files.createDirectories(cluster.data(node));
                 if (cluster.lab != null) {
-                    cluster.lab.mountDisk(cluster.data(node));
+                    cluster.lab.mountDisk(cluster.data(node), Lab.SMALL_DISK_MEGABYTES);
                 }
                 if (cluster.lab != null || node == 1) {
                     String epmd = cluster.home == null ? "epmd" : cluster.home + "/bin/epmd";
