@@ -3,7 +3,7 @@
 
 usage: benchmarks/browse.py PERFTEST_CLASS_PATH NAME=PORT
 
-The cluster is as for compare.py. A round trip is a confirmed publish to the same queue, and a basic.get from it.
+Start the cluster with cluster.sh. A round trip is a confirmed publish to the same queue, and a basic.get from it.
 """
 
 import os

@@ -1,33 +1,20 @@
-#!/usr/bin/python3
-"""Draws the medians of a run of compare.py as SVG.
+"""Draws the charts of tables.py as SVG."""
 
-usage: benchmarks/chart.py RESULTS.tsv > CHART.svg
-"""
-import sys
 from collections import Counter
 from collections.abc import Iterator
 from html import escape
 from math import floor
-from pathlib import Path
-from statistics import median
 
 COLOURS = ["#8a8f98", "#c9a15a", "#1f6f54"]
 WIDTH, LEFT, BAR, TOP, LINE, GAP = 820, 310, 440, 60, 16, 10
 TITLE = "Three nodes each. Shorter is better. Each scenario has its own scale."
 
 
-def medians(path: str) -> dict[str, dict[str, float]]:
-    """By scenario and broker."""
-    runs: dict[str, dict[str, list[float]]] = {}
-    for line in Path(path).read_text().splitlines():
-        scenario, unit, broker, figure = line.split("\t")
-        runs.setdefault(f"{scenario} ({unit})", {}).setdefault(broker, []).append(float(figure))
-    return {scenario: {broker: median(all_) for broker, all_ in of.items()} for scenario, of in runs.items()}
-
-
 def svg(height: int, title: str) -> str:
-    return (f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" role="img" font-family="sans-serif"'
-            f' font-size="13"><title>{title}</title><rect width="100%" height="100%" fill="white"/>')
+    return (
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {height}" role="img" font-family="sans-serif"'
+        f' font-size="13"><title>{title}</title><rect width="100%" height="100%" fill="white"/>'
+    )
 
 
 def text(x: float, y: int, words: str, more: str = "") -> str:
@@ -72,16 +59,12 @@ def timeline(confirms: dict[str, list[float]], freeze: int) -> Iterator[str]:
     yield text(x(freeze / 2), 44, "frozen", 'text-anchor="middle"')
     for row, (name, count) in enumerate(counts.items()):
         y = 50 + strip + (strip + GAP) * row
-        steps = " ".join(f"V{y - strip * count[each] / most:.0f}H{x((each + 1) / per_second):.0f}"
-                         for each in range(first * per_second, last * per_second))
+        steps = " ".join(
+            f"V{y - strip * count[each] / most:.0f}H{x((each + 1) / per_second):.0f}"
+            for each in range(first * per_second, last * per_second)
+        )
         yield text(left - 10, y - strip // 2 + 4, name, 'text-anchor="end"')
         yield f'<path d="M{left} {y} {steps} V{y}Z" fill="{COLOURS[min(row, len(COLOURS) - 1)]}"/>'
     for second in range(0, last, 5):
         yield text(x(second), bottom + 16, f"{second} s", 'text-anchor="middle"')
     yield "</svg>"
-
-
-if __name__ == "__main__":
-    if len(sys.argv) != 2:
-        sys.exit(__doc__)
-    print("\n".join(chart(medians(sys.argv[1]))))

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Runs three nodes and an admin until it is ended, with AMQP on PORT to PORT+2 and HTTP on PORT+10000, so that compare.py can
+# Runs three nodes and an admin until it is ended, with AMQP on PORT to PORT+2 and HTTP on PORT+10000, so that run.py can
 # measure several builds or JVMs in one run. bin/prepare-node has made FOLDER, and bin/prepare-admin FOLDER/admin.
 # With STOMP=true, the nodes have STOMP from PORT+15000 on, and with MQTT=true, MQTT from PORT+16000 on.
 # NODES sets another number of nodes, and BIN the scripts of another checkout. SIGUSR1 starts the last node again.

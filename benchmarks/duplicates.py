@@ -3,7 +3,7 @@
 
 usage: benchmarks/duplicates.py PERFTEST_CLASS_PATH NAME=PORT ...
 
-The clusters are as for compare.py, and take turns. A release without the features ignores the arguments.
+Start the clusters with cluster.sh. They take turns. A release without the features ignores the arguments.
 """
 
 import subprocess
@@ -12,7 +12,6 @@ from pathlib import Path
 from random import Random
 from statistics import median
 
-from cost import cpu_nanos
 from harness import JAVA, QUEUE, Cluster, report
 
 SECONDS = 3
@@ -32,7 +31,7 @@ QUEUES: dict[str, dict[str, object]] = {
 def cpu_micros(cluster: Cluster, arguments: dict[str, object]) -> float:
     with cluster.channel() as channel:
         channel.queue_declare(QUEUE, durable=True, arguments=arguments)
-        before = cpu_nanos(cluster)
+        before = cluster.message_path_cpu_nanos()
         received = subprocess.check_output(
             [
                 *JAVA,
@@ -46,7 +45,7 @@ def cpu_micros(cluster: Cluster, arguments: dict[str, object]) -> float:
             ],
             text=True,
         )
-        nanos = cpu_nanos(cluster) - before
+        nanos = cluster.message_path_cpu_nanos() - before
         channel.queue_delete(QUEUE)
     return nanos / 1000 / int(received.split()[-1])
 

@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""Measures what clients notice when a node fails or is new. Prints one line per measurement, as compare.py does.
+"""The faults and the reconnect storm of run.py. As a script, it prints the pauses in confirms with many queues on one leader.
 
-usage: benchmarks/failover.py [OPTIONS] NAME=PORT[:quorum]=COMMAND ... > RESULTS.tsv
+usage: benchmarks/failover.py [--queues COUNT] NAME=PORT[:quorum]=COMMAND ... > RESULTS.tsv
 
-Each COMMAND runs a cluster as compare.py expects it, until it is ended: see cluster.sh and rabbitmq.sh. Every round starts
-new clusters. Only processes of these commands are frozen and killed.
+Each COMMAND runs a cluster until it is ended: see cluster.sh and rabbitmq.sh. Every fault gets a new cluster. Only
+processes of these commands are frozen and killed.
 """
 import argparse
 import asyncio
@@ -14,25 +14,18 @@ import signal
 import threading
 import time
 from collections.abc import Callable
-from concurrent.futures import ProcessPoolExecutor
-from contextlib import ExitStack, suppress
+from contextlib import suppress
 from dataclasses import dataclass
-from itertools import cycle
-from pathlib import Path
+from itertools import cycle, pairwise
 from typing import Any
 
 import pika
 from pika.adapters.asyncio_connection import AsyncioConnection
 
-import chart
-from compare import confirm, exclusive_queue
-from harness import Cluster, await_mirrors, cpu_micros, data_directory, raise_file_limit, report, started
+from harness import Cluster, await_mirrors, data_directory, raise_file_limit, report, started
 from load import Route, running_load
 
-COLD_SECONDS, STREAM_SECONDS = 6, 5
 BEFORE_SECONDS, FREEZE_SECONDS, AFTER_SECONDS = 1, 15, 4
-# The clusters take their freezes side by side, so many seconds apart.
-STAGGER_SECONDS = 1
 # Longer than the routing lease, and than the silence after which a node's queues fail over.
 SHORT_FREEZE_SECONDS = 2.5
 # Keeps freezes more than ten seconds apart, which is the rate limit of early elections.
@@ -69,9 +62,8 @@ FAULTS = [
 ]
 
 
-def confirms_during(cluster: Cluster, fault: Fault, delay: float, count: int) -> list[float]:
+def confirms_during(cluster: Cluster, fault: Fault, count: int) -> list[float]:
     """One publisher waits for each confirm, and takes the queues in turn. Returns the seconds since the fault."""
-    time.sleep(delay)
     first = raft_leader(cluster)
     victim, leader, publisher = ((first + each) % 3 for each in (fault.victim, fault.leader, fault.publisher))
     queues = [f"ha.pause.{time.time_ns()}.{each}" for each in range(count)]
@@ -138,23 +130,6 @@ def freeze_raft_leader(cluster: Cluster) -> float:
     return load.longest_wait(start, end)
 
 
-def report_pause(scenario: str, cluster: Cluster, times: list[float]) -> None:
-    report(scenario, "s", cluster, max(later - earlier for earlier, later in zip(times, times[1:])))
-
-
-def pauses(clusters: list[Cluster], chart_file: str | None) -> None:
-    for fault in FAULTS:
-        is_freeze = fault.signal == signal.SIGSTOP
-        with ProcessPoolExecutor(len(clusters) if is_freeze else 1) as pool:
-            runs = [pool.submit(confirms_during, each, fault, STAGGER_SECONDS * place if is_freeze else 0, 1)
-                    for place, each in enumerate(clusters)]
-        for cluster, run in zip(clusters, runs):
-            report_pause(fault.name, cluster, run.result())
-        if chart_file and fault.name == FROZEN_MIRROR:
-            confirms = {cluster.name: run.result() for cluster, run in zip(clusters, runs)}
-            Path(chart_file).write_text("\n".join(chart.timeline(confirms, FREEZE_SECONDS)) + "\n")
-
-
 async def answer(call: Callable[..., object], *words: object, name: str = "callback", **options: object) -> Any:
     result = asyncio.get_running_loop().create_future()
     call(*words, **{name: result.set_result}, **options)
@@ -188,52 +163,18 @@ async def storm(port: int) -> float:
     return seconds
 
 
-def cold(cluster: Cluster) -> None:
-    report("New nodes: publish 1 KB and wait", "ms", cluster, confirm(cluster, 1000, COLD_SECONDS))
-    report("New nodes: exclusive queue", "ms", cluster, exclusive_queue(cluster, COLD_SECONDS))
-    report("1,000 clients return at once", "s", cluster, asyncio.run(storm(cluster.port)))
-
-
-def warm(clusters: list[Cluster], class_path: str, options: argparse.Namespace) -> None:
-    for cluster in clusters:
-        exclusive_queue(cluster, options.warm_up)
-    for cluster in clusters * options.rounds:
-        report("Warm: exclusive queue", "ms", cluster, exclusive_queue(cluster))
-    for cluster in clusters:
-        cpu_micros(cluster, class_path, options.warm_up)
-    for cluster in clusters * options.rounds:
-        report("Warm: CPU per message", "µs", cluster, cpu_micros(cluster, class_path, STREAM_SECONDS))
-
-
-def many_queues(text: str, count: int) -> None:
-    for fault in FAULTS:
-        with started(text) as cluster:
-            report_pause(f"{fault.name}, {count:,} queues", cluster, confirms_during(cluster, fault, 0, count))
-
-
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("clusters", nargs="+")
-    parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--chart", help="an SVG file for the confirms during the last freeze of a mirror")
-    parser.add_argument("--perf-test", help="the class path of PerfTest; adds the rows for warm nodes")
-    parser.add_argument("--warm-up", type=int, default=30, help="seconds of each load before these rows")
-    parser.add_argument("--queues", type=int, help="only the pauses, with so many queues on one leader")
+    parser.add_argument("--queues", type=int, default=10_000, help="queues on the leader (default: 10000)")
     options = parser.parse_args()
     raise_file_limit()
-    for round_ in range(1, options.rounds + 1):
-        with ExitStack() as running:
-            clusters = []
-            for text in options.clusters:
-                if options.queues:
-                    many_queues(text, options.queues)
-                else:
-                    clusters.append(running.enter_context(started(text)))
-                    cold(clusters[-1])
-            if options.perf_test and round_ == options.rounds:
-                warm(clusters, options.perf_test, options)
-            if clusters:
-                pauses(clusters, options.chart)
+    for text in options.clusters:
+        for fault in FAULTS:
+            with started(text) as cluster:
+                times = confirms_during(cluster, fault, options.queues)
+                pause = max(later - earlier for earlier, later in pairwise(times))
+                report(f"{fault.name}, {options.queues:,} queues", "s", cluster, pause)
 
 
 if __name__ == "__main__":

@@ -29,6 +29,7 @@ JAVA = ["java", "-Xmx768m", "-XX:+UseParallelGC", "-Dfile.encoding=UTF-8"]
 QUEUE = "ha.compare"
 # The generator shares the cores with the brokers, so its collector and compiler must stay out of the way.
 QUIET_JAVA = ["java", "-Xms512m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"]
+MESSAGE_PATH_THREADS = ("leveret-loop", "leveret-journal", "GC Thread")
 DECLARERS = 50
 STEP_SECONDS = 2
 HTTP_TIMEOUT_SECONDS = 300
@@ -74,6 +75,15 @@ class Processes:
 
     def cpu_seconds(self) -> float:
         return sum(map(process_cpu_seconds, self.pids))
+
+    def message_path_cpu_nanos(self) -> int:
+        """Counts only event loops, journal and garbage collection. The JIT compiler would distort a short run."""
+        nanos = 0
+        for thread in (each for pid in self.pids for each in Path(f"/proc/{pid}/task").iterdir()):
+            with suppress(FileNotFoundError, ProcessLookupError):  # the thread has ended
+                if (thread / "comm").read_text().startswith(MESSAGE_PATH_THREADS):
+                    nanos += int((thread / "schedstat").read_text().split()[0])
+        return nanos
 
     def wake_ups(self) -> dict[Path, int]:
         """Returns the voluntary context switches of each thread."""

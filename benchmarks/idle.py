@@ -6,14 +6,13 @@ With "retries", it instead compares nodes that have an empty queue with nodes on
 
 usage: benchmarks/idle.py PORT [retries]
 
-The cluster is as for compare.py. The queues stay, so use one that you will discard.
+Start the cluster with cluster.sh. The queues stay, so use one that you will discard.
 """
 import sys
 import time
 
 import pika
 
-from cost import cpu_nanos
 from harness import Cluster, Processes
 
 QUEUES = 10_000
@@ -36,9 +35,9 @@ def retries(cluster: Cluster) -> None:
     def sample(label: str) -> None:
         time.sleep(SETTLE_SECONDS)
         # Counts only the threads that retries could keep busy. The JIT compiler is still working off the load.
-        before = cpu_nanos(cluster)
+        before = cluster.message_path_cpu_nanos()
         time.sleep(SAMPLE_SECONDS)
-        share = (cpu_nanos(cluster) - before) / 1e9 / SAMPLE_SECONDS / len(cluster.pids)
+        share = (cluster.message_path_cpu_nanos() - before) / 1e9 / SAMPLE_SECONDS / len(cluster.pids)
         print(f"{label}: {share:.2%} of a core per node", flush=True)
 
     with pika.BlockingConnection(pika.ConnectionParameters("127.0.0.1", cluster.port, heartbeat=0)) as connection:

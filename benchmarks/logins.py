@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Measures what LDAP costs. Prints one line per measurement, as compare.py does.
+"""Measures what LDAP costs. Prints one line per measurement.
 
 usage: benchmarks/logins.py [OPTIONS] PERFTEST_CLASS_PATH FOLDER > RESULTS.tsv
 

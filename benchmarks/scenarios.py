@@ -275,7 +275,7 @@ def elections(cluster: Cluster, freezes: int) -> Samples:
 
 
 def pause(cluster: Cluster, fault: failover.Fault) -> Samples:
-    times = failover.confirms_during(cluster, fault, delay=0, count=1)
+    times = failover.confirms_during(cluster, fault, count=1)
     yield [1000 * max(later - earlier for earlier, later in pairwise(times))]
     if fault.name == failover.FROZEN_MIRROR:
         counts = Counter(floor(10 * each) for each in times)

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Measures STOMP on mirrored queues. Prints one line per measurement, as compare.py does.
+"""Measures STOMP on mirrored queues. Prints one line per measurement.
 
 usage: benchmarks/stomp.py [OPTIONS] NAME=PORT=COMMAND ... > RESULTS.tsv
 
@@ -17,7 +17,7 @@ from harness import QUEUE, Cluster, raise_file_limit, report, started
 
 STOMP = 15000
 BODY = b"x" * 1000
-# As in compare.py: unconfirmed messages, prefetch, and messages for each acknowledgement.
+# As in harness.stream: unconfirmed messages, prefetch, and messages for each acknowledgement.
 WINDOW, PREFETCH, ACKED_TOGETHER = 1000, 200, 50
 SECONDS_MAX = 120
 

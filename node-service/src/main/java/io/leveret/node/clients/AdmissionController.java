@@ -44,7 +44,7 @@ public final class AdmissionController {
     private static final int JITTER_STEP = 17;
 
     private static final int KIB = 1024;
-    // Estimated heap use per connection, channel and consumer, rounded up from the table in BENCHMARKS.md.
+    // Estimated heap use per connection, channel and consumer, rounded up from what benchmarks/growth.py prints.
     private static final int CONNECTION_KIB = 6;
     private static final int CHANNEL_KIB = 5;
     private static final int CONSUMER_KIB = 2;

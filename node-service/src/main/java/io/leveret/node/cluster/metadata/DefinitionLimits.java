@@ -39,7 +39,7 @@ public final class DefinitionLimits implements MetadataListener {
     /** Only policies and parameters above this size, which are rare, trigger a check of their vhost's size quota. */
     private static final int LARGE_SETTING_BYTES = 4 << 10;
 
-    // Heap cost per object, excluding names and arguments. Rounded up from the measurements in BENCHMARKS.md.
+    // Heap cost per object, excluding names and arguments. Rounded up from what benchmarks/growth.py prints.
     private static final int VHOST_BYTES = 1_000;
     private static final int USER_BYTES = 1_000;
     private static final int PERMISSION_BYTES = 300;
