@@ -20,6 +20,16 @@ public record ClassHistogram(Map<String, Long> objects, long bytes) {
             "io.leveret.(model.QueueName|node.metrics.(MetricSampleStore.+|Series)|node.broker.auth.Permissions.DecisionKey"
                     + "|node.control.http.RequestGuard.SeenNonce)";
 
+    /**
+     * The timeline and the discard log outlive the queues that they name. Each key is the entry of such a bounded log, and
+     * its value matches the classes of which an entry holds one object.
+     */
+    private static final Map<String, String> LOG_ENTRIES = Map.of(
+            "io.leveret.node.control.timeline.TimelineLog$StoredEntry",
+            "io.leveret.(model.timeline.TimelineEntry.*|node.control.timeline.TimelineLog.(StoredEntry|Group))",
+            "io.leveret.node.broker.discard.DiscardTable$Slot",
+            "io.leveret.(model.view.DiscardCause|node.broker.discard.(DiscardRecord.*|DiscardTable.Slot))");
+
     public static ClassHistogram of(long pid) throws Exception {
         Map<String, Long> objects = new HashMap<>();
         long bytes = 0;
@@ -46,10 +56,15 @@ public record ClassHistogram(Map<String, Long> objects, long bytes) {
         return grown;
     }
 
-    /** Like {@link #grownSince}, but only Leveret's own classes, without those of its bounded caches. */
+    /** Like {@link #grownSince}, but only Leveret's own classes, without the objects of its bounded caches and logs. */
     Map<String, Long> leakedSince(ClassHistogram before, long allowed) {
         Map<String, Long> grown = grownSince(before, allowed);
         grown.keySet().removeIf(name -> !name.startsWith("io.leveret.") || name.matches(REMEMBERED));
+        LOG_ENTRIES.forEach((entry, parts) -> {
+            long entries = objects.getOrDefault(entry, 0L) - before.objects.getOrDefault(entry, 0L);
+            grown.entrySet()
+                    .removeIf(growth -> growth.getKey().matches(parts) && growth.getValue() - entries <= allowed);
+        });
         return grown;
     }
 }
