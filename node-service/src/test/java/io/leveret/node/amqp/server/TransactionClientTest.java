@@ -9,6 +9,7 @@ import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
+import io.leveret.node.broker.vhost.PublishMemory;
 import io.leveret.node.clients.ChannelStatistics;
 import io.leveret.node.clients.PublishWindow;
 import java.io.IOException;
@@ -235,7 +236,9 @@ class TransactionClientTest {
         publish("2");
         publish("3");
         other.basicPublish("", "stuck", null, new byte[100_000]);
-        Awaitility.await().untilAsserted(() -> assertThat(broker.memory.bytes()).isPositive());
+        // A publish that arrives during the congestion would pause the connection before the commit is read.
+        Awaitility.await().untilAsserted(() -> assertThat(ready("stuck")).isOne());
+        assertThat(broker.memory.bytes()).isGreaterThan(PublishMemory.STEP_BYTES);
         broker.isCongested = true;
         channel.txCommit();
         broker.isCongested = false;
