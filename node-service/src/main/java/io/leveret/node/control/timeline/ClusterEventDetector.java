@@ -156,7 +156,8 @@ final class ClusterEventDetector {
         lossyMerges.removeIf(queue -> {
             QueuePlacement placement = command.after().placement(queue);
             return placement == null
-                    || (placement.leader() != null && placement.abandoned().isEmpty());
+                    || (placement.leader() != null
+                            && placement.awaitedForMerge().isEmpty());
         });
         return lost;
     }
@@ -292,8 +293,9 @@ final class ClusterEventDetector {
                 effects.computeIfAbsent(new Key(ClusterEvent.SYNC, replica.node()), key -> new HashMap<>())
                         .put(after.queue(), Effect.SYNCHRONISED);
             }
-            // Report a merge only when no diverged replica is left: the old leader may be last and hold the messages.
-            if (before.isAbandoned(replica.node()) && after.abandoned().isEmpty()) {
+            // Report a merge only when the queue is complete again: the old leader may be last and hold the messages.
+            if (before.awaitedForMerge().contains(replica.node())
+                    && after.awaitedForMerge().isEmpty()) {
                 // Neither the merge of what a lost disk left, nor the replacement of a failed replica, is reported.
                 boolean isLossy = lossyMerges.remove(before.queue());
                 Replica earlier = Objects.requireNonNull(before.replica(replica.node()));

@@ -13,9 +13,11 @@ import io.leveret.model.definition.VhostDefinition;
 import io.leveret.model.timeline.ClusterEvent;
 import io.leveret.model.timeline.QueueSet;
 import io.leveret.node.broker.definitions.DefinitionChange;
+import io.leveret.node.broker.definitions.Feature;
 import io.leveret.node.cluster.metadata.ClusterCommand;
 import io.leveret.node.cluster.metadata.ClusterDelta;
 import io.leveret.node.cluster.metadata.ClusterImage;
+import io.leveret.node.cluster.metadata.FeatureFlags;
 import io.leveret.node.cluster.metadata.QueuePlacement;
 import io.leveret.node.control.timeline.ClusterEventDetector.Event;
 import java.util.ArrayList;
@@ -84,6 +86,21 @@ class ClusterEventDetectorTest {
                 .filteredOn(each -> each.kind() == ClusterEvent.MERGE)
                 .extracting(Event::node)
                 .containsExactly(A);
+    }
+
+    @Test
+    void aRestartOfAllNodesBringsNoOlderMessagesBack() {
+        apply(new ClusterCommand.Define(FeatureFlags.changeToEnable(Feature.HOLDER_RELEASE.flag())));
+        QueueName queue = declare("v", "q", true, A, B, C);
+        List.of(B, C, A).forEach(node -> apply(new ClusterCommand.NodeDown(node, 1)));
+        List.of(A, B, C).forEach(node -> up(node, 2));
+        List.of(A, B, C).forEach(node -> nodes.add(new ClusterEventDetector(node, 2, t -> t, evicted -> "is slow")));
+        assertThat(placement(queue).abandoned()).containsExactly(B, C);
+
+        merge(queue, B);
+        merge(queue, C);
+
+        assertThat(reported).extracting(Event::kind).doesNotContain(ClusterEvent.MERGE);
     }
 
     private void merge(QueueName name, NodeName node) {
