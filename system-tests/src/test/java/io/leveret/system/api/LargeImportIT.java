@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 class LargeImportIT {
     private static final int BINDINGS = 170_000;
     private static final int QUEUES = 100;
+    private static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(5);
 
     @Test
     void itShowsProgressAndAnswersWhenAllIsThere() throws Exception {
@@ -31,11 +32,13 @@ class LargeImportIT {
                         + "}";
         try (Cluster cluster = Cluster.start("import", 3, Map.of("LEVERET_JAVA_OPTS", "-Xmx640m"))) {
             cluster.policy("ha", "^q", "{\"ha-mode\":\"all\"}");
-            FutureTask<Cluster.Answer> answer = new FutureTask<>(() -> cluster.request(
-                    cluster.adminUrl() + "/api/definitions?report=true", "POST", file, Duration.ofMinutes(5)));
+            FutureTask<Cluster.Answer> answer = new FutureTask<>(() ->
+                    cluster.request(cluster.adminUrl() + "/api/definitions?report=true", "POST", file, IMPORT_TIMEOUT));
             long start = System.nanoTime();
             new Thread(answer, "import").start();
+            // The node plans all changes before it applies the first, which takes about half of the import's time.
             Awaitility.await()
+                    .atMost(IMPORT_TIMEOUT)
                     .pollInterval(Duration.ofMillis(300))
                     .until(() -> answer.isDone()
                             || cluster.get("/api/imports").at("/0/done").asInt(0) > 0);
