@@ -240,6 +240,8 @@ final class DeliveryLoop {
             hasMoreWork |= chooser.startTurn(gate.committedUpTo());
             boolean hasMoreToRemove = remover.expire() || remover.resumeDropping();
             if (!remover.isDropping()) {
+                // A dropped message keeps its group busy until its removal is logged, and no turn follows that.
+                chooser.applyRemovals();
                 hasMoreWork |= deliver();
                 chooser.applyRemovals();
                 // Delivery stops at an expired message, so continue with the messages behind it.

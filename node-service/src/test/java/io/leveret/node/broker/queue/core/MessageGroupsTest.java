@@ -9,6 +9,7 @@ import io.leveret.node.broker.message.IdRangeSet;
 import io.leveret.node.broker.message.Message;
 import io.leveret.node.broker.message.MessageId;
 import io.leveret.node.broker.message.MessageProperties;
+import io.leveret.node.broker.queue.BatchLimits;
 import io.leveret.node.broker.queue.Deduplication;
 import io.leveret.node.broker.queue.DuplicateSettings;
 import io.leveret.node.broker.queue.QueueSettings;
@@ -310,6 +311,22 @@ class MessageGroupsTest {
         releaseCommits();
 
         assertThat(got(client)).containsExactly("R1", "A1", "A2");
+        assertThat(queue.leader.readyCount()).isEqualTo(3);
+    }
+
+    @Test
+    void deliversTheSparedMessageAfterAnOverflowOfSeveralTurns() {
+        group(Map.of());
+        Client client = queue.consume(0);
+        publish(series("A", 3 * BatchLimits.DEFAULT.removalsPerTurn()));
+        queue.commit(queue.index); // uncommitted publishes would allow all removals in one turn
+        holdCommits();
+        ack(client, "A1");
+        group(Map.of("x-max-length", 3));
+
+        releaseCommits();
+
+        assertThat(got(client)).containsExactly("A1", "A2");
         assertThat(queue.leader.readyCount()).isEqualTo(3);
     }
 
