@@ -12,6 +12,11 @@ import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.ReplicaView;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,6 +27,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.support.ui.ExpectedConditions;
 import org.openqa.selenium.support.ui.Select;
+import org.springframework.http.HttpHeaders;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -329,6 +335,19 @@ class BrowserTest extends BrowserFixture {
         });
         Problems.show(NODE, Problems.causing(cause, Problems.problem(ProblemKind.QUEUE_PAUSED, 9, queue, queue)));
         await().until(ExpectedConditions.textToBePresentInElementLocated(By.id("problems"), "The worst 2 of 9"));
+    }
+
+    @Test
+    void aRefreshOfTheOverviewShowsNewChanges() throws Exception {
+        browser.get(url("/?frame=1&every=5"));
+        assertThat(browser.findElement(By.id("changes")).getText()).doesNotContain("saved-meanwhile");
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url("/api/policies/%2F/saved-meanwhile")))
+                .header("Authorization", "Basic " + HttpHeaders.encodeBasicAuth("guest", "pw", null))
+                .header("Content-Type", "application/json")
+                .PUT(BodyPublishers.ofString("{\"pattern\":\"^x\",\"definition\":{\"max-length\":1}}"))
+                .build();
+        HttpClient.newHttpClient().send(request, BodyHandlers.discarding());
+        await().until(ExpectedConditions.textToBePresentInElementLocated(By.id("changes"), "saved-meanwhile"));
     }
 
     @Test
