@@ -52,6 +52,7 @@ class ClusterSimulationTest {
             ORIGINAL_OF_TRANSIENT_DROPPED, DEDUP,           7326,       false
             DELIVERED_WITHOUT_ACCEPT_TIME, RETRIES,         91932,      false
             LOSSY_EPOCH_SKIPPED,           CHANGING,        13995,      true
+            LIMIT_DEFERRED_FOR_INDEX,      GROUPS,          3001912,    false
             """)
     void invariantsHoldInPinnedScenario(Scenario scenario, Run run, long seed, boolean hasHolderRelease) {
         scenario.assertOccurred(simulate(run, seed, hasHolderRelease));

@@ -152,8 +152,7 @@ final class GroupOrderChecker {
         if (hasCredit) {
             checkNothingIsFree(leader);
         }
-        // A fair queue's messages wait only for the broker then, which suspends the limit for up to a minute.
-        if (!(hasCredit && groups.isShortOfMemory && SimulatedGroups.FAIR.equals(groups.groupingOf(leader)))) {
+        if (!(hasCredit && groups.mayDeferLimit(leader))) {
             cluster.limits.atRest(leader);
         }
     }

@@ -150,7 +150,11 @@ final class Limits {
 
     static boolean isTooLong(SimulatedReplica leader) {
         QueueSettings wanted = leader.node.cluster.queueSettings;
-        return wanted.overflow() == QueueSettings.Overflow.DROP_HEAD && queuedCount(leader) > wanted.maxLength();
+        SimulatedGroups groups = leader.node.cluster.groups;
+        long excess = queuedCount(leader) - wanted.maxLength();
+        return wanted.overflow() == QueueSettings.Overflow.DROP_HEAD
+                && excess > 0
+                && (groups == null || !groups.mayDeferLimit(leader) || excess > groups.maxCreditedCount(leader));
     }
 
     /** When nothing is in flight, nothing is left that should have gone. */

@@ -193,8 +193,9 @@ final class MemberChecks {
         if (leader == null || leader.leader == null || !leader.leader.isQuiescent() || leader.isAwaitingClaims) {
             return false;
         }
-        // A leader drops nothing while a consumer waits for a body from the disk.
-        if (leader.pendingReads > 0 && Limits.isTooLong(leader)) {
+        // A leader drops nothing while a consumer waits for a body from the disk, or for the index of the groups.
+        boolean mayDefer = leader.pendingReads > 0 || (cluster.groups != null && cluster.groups.mayDeferLimit(leader));
+        if (mayDefer && Limits.isTooLong(leader)) {
             return false;
         }
         for (SimulatedNode each : cluster.nodes) {

@@ -32,6 +32,8 @@ enum Scenario {
     DELIVERED_WITHOUT_ACCEPT_TIME,
     /** An unsynchronised replica is promoted, but first commits in a later epoch, after a clean promotion. */
     LOSSY_EPOCH_SKIPPED,
+    /** A fair queue is too long while a consumer waits for messages that do not fit into the index of the groups. */
+    LIMIT_DEFERRED_FOR_INDEX,
     /** A passive leader receives a message again that an abandoned mirror is about to drop. */
     RESTORED_BEFORE_DROP;
 

@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +27,7 @@ final class SimulatedGroups {
     private static final String ORDER = "order";
     private static final String TENANT = "tenant";
     private static final MessageGrouping ORDERED = new MessageGrouping(ORDER, Mode.ORDERED);
-    static final MessageGrouping FAIR = new MessageGrouping(ORDER, Mode.FAIR);
+    private static final MessageGrouping FAIR = new MessageGrouping(ORDER, Mode.FAIR);
 
     /** The choices of a policy that changes. Null stands for no groups. */
     private static final List<MessageGrouping> POLICIES =
@@ -106,6 +107,28 @@ final class SimulatedGroups {
         return applied.get(leader);
     }
 
+    /**
+     * Whether the queue is fair, and a consumer may have to wait for messages that do not fit into the index. They wait
+     * only for the broker, which suspends the length limit for up to a minute.
+     */
+    boolean mayDeferLimit(SimulatedReplica leader) {
+        return isShortOfMemory && FAIR.equals(groupingOf(leader));
+    }
+
+    /** Returns how many messages may still exceed the limit after that minute: those within the consumers' prefetch. */
+    long maxCreditedCount(SimulatedReplica leader) {
+        AtomicLong count = new AtomicLong();
+        leader.node.executor.inside(() -> {
+            if (leader.queue.demand(null).hasCapacity()) {
+                leader.scenarios().recordIf(true, Scenario.LIMIT_DEFERRED_FOR_INDEX);
+                leader.queue.statistics().consumers().stream()
+                        .filter(consumer -> !consumer.isNoAck())
+                        .forEach(consumer -> count.addAndGet(consumer.prefetch()));
+            }
+        });
+        return count.get();
+    }
+
     /** Returns the settings under the current policy, which the leader is about to apply. */
     QueueSettings nextSettings(SimulatedReplica leader) {
         applied.put(leader, policy);
@@ -149,6 +172,10 @@ final class SimulatedGroups {
             return;
         }
         node.executor.inside(() -> checker.checkIfIdle(leader));
+        if (isResting && mayDeferLimit(leader) && Limits.isTooLong(leader)) {
+            node.executor.advanceMillis(1_000); // the run ends only when the limit applies again
+            node.inBatch(() -> {});
+        }
         if (hasPolicyChanges && !isResting && random.nextInt(25) == 0) {
             policy = drawPolicy();
         }
