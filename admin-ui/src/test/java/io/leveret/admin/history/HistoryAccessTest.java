@@ -6,11 +6,6 @@ import io.leveret.admin.fixture.AdminTest;
 import io.leveret.admin.fixture.FakeNode;
 import io.leveret.admin.fixture.PageClient;
 import io.leveret.model.view.ImportReport;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -35,10 +30,10 @@ class HistoryAccessTest extends AdminTest {
         });
         NODE.on("PUT /permissions/%2F/mgt", request -> FakeNode.empty(204));
         NODE.on("POST /definitions/%2F", request -> FakeNode.empty(204));
-        put("PUT", "/api" + SHOVEL, "{\"value\":{\"src-uri\":\"amqp://u:secret@elsewhere\"}}");
-        put("PUT", "/api/permissions/%2F/mgt", "{\"configure\":\"\",\"write\":\"\",\"read\":\"\"}");
-        put("POST", "/api/definitions/%2F", "{\"queues\":[]}");
-        put("PUT", "/api/policies/%2F/new", "{\"pattern\":\"^x\",\"definition\":{\"max-length\":1}}");
+        changeByApi("PUT", "/api" + SHOVEL, "{\"value\":{\"src-uri\":\"amqp://u:secret@elsewhere\"}}");
+        changeByApi("PUT", "/api/permissions/%2F/mgt", "{\"configure\":\"\",\"write\":\"\",\"read\":\"\"}");
+        changeByApi("POST", "/api/definitions/%2F", "{\"queues\":[]}");
+        changeByApi("PUT", "/api/policies/%2F/new", "{\"pattern\":\"^x\",\"definition\":{\"max-length\":1}}");
 
         String administrator = history("guest");
         assertThat(administrator)
@@ -64,7 +59,7 @@ class HistoryAccessTest extends AdminTest {
                     NODE.on("GET /policies/%2F/ttl", gone -> FakeNode.refused(404, "not_found", "no policy"));
                     return FakeNode.empty(204);
                 });
-        put("DELETE", "/api/policies/%2F/ttl", "");
+        changeByApi("DELETE", "/api/policies/%2F/ttl", "");
         String undo = "/timeline/"
                 + changes.findByEntryId(recorded.newest(1).get(0).entry().id())
                         .orElseThrow()
@@ -83,24 +78,12 @@ class HistoryAccessTest extends AdminTest {
         return PageClient.loggedIn(port, user).get("/timeline").body();
     }
 
-    private void put(String method, String path, String body) throws Exception {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .header("Authorization", "Basic " + Base64.getEncoder().encodeToString("guest:pw".getBytes()))
-                .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofString(body))
-                .build();
-        assertThat(HttpClient.newHttpClient()
-                        .send(request, HttpResponse.BodyHandlers.discarding())
-                        .statusCode())
-                .isLessThan(300);
-    }
-
     @Test
     void aDryRunIsNoChange() throws Exception {
         NODE.on(
                 "POST /definitions/tried?dry-run=true",
                 request -> FakeNode.json(200, ImportReport.of(false, List.of())));
-        put("POST", "/api/definitions/tried?dry-run", "{}");
+        changeByApi("POST", "/api/definitions/tried?dry-run", "{}");
         assertThat(NODE.received()).anyMatch(each -> each.target().endsWith("/definitions/tried?dry-run=true"));
         assertThat(history("guest")).doesNotContain("tried");
     }

@@ -12,11 +12,6 @@ import io.leveret.model.problem.ProblemKind;
 import io.leveret.model.view.MessagePage;
 import io.leveret.model.view.ReplicaView;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -27,7 +22,6 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 import org.openqa.selenium.support.ui.ExpectedConditions;
 import org.openqa.selenium.support.ui.Select;
-import org.springframework.http.HttpHeaders;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -339,14 +333,11 @@ class BrowserTest extends BrowserFixture {
 
     @Test
     void aRefreshOfTheOverviewShowsNewChanges() throws Exception {
+        NODE.on("PUT /policies/%2F/saved-meanwhile", request -> FakeNode.empty(201));
         browser.get(url("/?frame=1&every=5"));
         assertThat(browser.findElement(By.id("changes")).getText()).doesNotContain("saved-meanwhile");
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url("/api/policies/%2F/saved-meanwhile")))
-                .header("Authorization", "Basic " + HttpHeaders.encodeBasicAuth("guest", "pw", null))
-                .header("Content-Type", "application/json")
-                .PUT(BodyPublishers.ofString("{\"pattern\":\"^x\",\"definition\":{\"max-length\":1}}"))
-                .build();
-        HttpClient.newHttpClient().send(request, BodyHandlers.discarding());
+        changeByApi(
+                "PUT", "/api/policies/%2F/saved-meanwhile", "{\"pattern\":\"^x\",\"definition\":{\"max-length\":1}}");
         await().until(ExpectedConditions.textToBePresentInElementLocated(By.id("changes"), "saved-meanwhile"));
     }
 
