@@ -149,12 +149,18 @@ final class Limits {
     }
 
     static boolean isTooLong(SimulatedReplica leader) {
-        QueueSettings wanted = leader.node.cluster.queueSettings;
         SimulatedGroups groups = leader.node.cluster.groups;
-        long excess = queuedCount(leader) - wanted.maxLength();
-        return wanted.overflow() == QueueSettings.Overflow.DROP_HEAD
-                && excess > 0
+        long excess = excessCount(leader);
+        return excess > 0
                 && (groups == null || !groups.mayDeferLimit(leader) || excess > groups.maxCreditedCount(leader));
+    }
+
+    /** Returns by how many messages a queue with {@code drop-head} exceeds its length limit. */
+    private static long excessCount(SimulatedReplica leader) {
+        QueueSettings wanted = leader.node.cluster.queueSettings;
+        return wanted.overflow() == QueueSettings.Overflow.DROP_HEAD
+                ? Math.max(0, queuedCount(leader) - wanted.maxLength())
+                : 0;
     }
 
     /** When nothing is in flight, nothing is left that should have gone. */
@@ -163,5 +169,6 @@ final class Limits {
             throw new Violation(queuedCount(leader) + " ready messages, allowed are "
                     + leader.node.cluster.queueSettings.maxLength());
         }
+        leader.scenarios().recordIf(excessCount(leader) > 0, Scenario.LIMIT_DEFERRED_FOR_INDEX);
     }
 }

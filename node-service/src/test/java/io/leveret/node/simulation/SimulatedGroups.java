@@ -120,7 +120,6 @@ final class SimulatedGroups {
         AtomicLong count = new AtomicLong();
         leader.node.executor.inside(() -> {
             if (leader.queue.demand(null).hasCapacity()) {
-                leader.scenarios().recordIf(true, Scenario.LIMIT_DEFERRED_FOR_INDEX);
                 leader.queue.statistics().consumers().stream()
                         .filter(consumer -> !consumer.isNoAck())
                         .forEach(consumer -> count.addAndGet(consumer.prefetch()));
