@@ -41,7 +41,11 @@ class LogAppenderMonitorTest extends MetadataStores {
                 .findFirst()
                 .orElseThrow();
         get(leader.submit(vhost("in the snapshot")));
-        get(leader.raft().takeSnapshot());
+        // Any pause can move the leadership, so each possible leader needs the snapshot.
+        for (RatisMetadataStore each : stores.values()) {
+            get(each.fetchLatest());
+            get(each.raft().takeSnapshot());
+        }
         get(leader.submit(vhost("in the log")));
         await().until(() -> stores.get(away).image().vhost(new VhostName("in the log")) != null);
         stop(away);
@@ -49,7 +53,7 @@ class LogAppenderMonitorTest extends MetadataStores {
         Path snapshots = settings(away).groupDirectory(0).resolve("sm");
         FileTree.delete(snapshots);
         FileTree.createDirectories(snapshots);
-        await().until(() -> get(leader.raft().removeVoter(RaftPeerId.valueOf(away))));
+        await().until(() -> get(stores.get(leader()).raft().removeVoter(RaftPeerId.valueOf(away))));
         settings(away).files().writeJoinState(MemberState.JoinState.EMPTY);
 
         get(start(away));

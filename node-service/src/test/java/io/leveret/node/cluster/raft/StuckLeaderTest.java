@@ -1,6 +1,7 @@
 package io.leveret.node.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.leveret.model.VhostName;
 import io.leveret.node.runtime.FileTree;
@@ -24,15 +25,19 @@ class StuckLeaderTest extends MetadataStores {
         get(stores.get(leader).submit(vhost("v")));
         stop(joining);
         FileTree.delete(directory.resolve(joining));
-        leaveAChangePending(stores.get(leader).raft());
+        await().until(() -> leaveAChangePending(stores.get(leader()).raft()));
 
         get(start(joining));
 
         assertThat(stores.get(joining).image().vhost(new VhostName("v"))).isNotNull();
     }
 
-    private static void leaveAChangePending(LocalRaftServer raft) throws ReflectiveOperationException {
+    /** Returns false if the server is no longer the leader. */
+    private static boolean leaveAChangePending(LocalRaftServer raft) throws ReflectiveOperationException {
         Object state = ((AtomicReference<?>) field(field(raft.division(), "role"), "leaderState")).get();
+        if (state == null) {
+            return false;
+        }
         Object pending = field(state, "pendingRequests");
         Method add = pending.getClass().getDeclaredMethod("addConfRequest", SetConfigurationRequest.class);
         add.setAccessible(true);
@@ -44,6 +49,7 @@ class StuckLeaderTest extends MetadataStores {
                         raft.division().getGroup().getGroupId(),
                         1,
                         List.copyOf(raft.division().getGroup().getPeers())));
+        return true;
     }
 
     private static Object field(Object of, String name) throws ReflectiveOperationException {
