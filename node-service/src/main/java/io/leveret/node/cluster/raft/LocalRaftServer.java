@@ -129,6 +129,7 @@ final class LocalRaftServer implements RaftOperations, AutoCloseable {
         GrpcConfigKeys.Server.setServicesCustomizer(
                 params,
                 (server, services) -> (tls == null ? server : server.sslContext(RaftTls.serverContext(tls)))
+                        .intercept(new VoteResponseInterceptor())
                         .intercept(interceptor)
                         .addTransportFilter(shutdownFilter));
         if (tls != null) {

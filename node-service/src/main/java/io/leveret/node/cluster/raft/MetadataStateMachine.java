@@ -70,7 +70,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
         void onSnapshotLoaded(LogPosition position, ClusterImage image);
 
-        /** Called when Ratis has closed this node's group on its own initiative. */
+        /** Called when Ratis has closed this node's group, for example at the request of a leader before 1.4.0. */
         void onUnexpectedClose();
 
         /** Called when a leader is elected, or this node becomes ready to lead. May be called from any thread. */

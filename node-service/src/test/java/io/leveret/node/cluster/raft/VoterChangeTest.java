@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -139,8 +140,8 @@ class VoterChangeTest extends MetadataStores {
         return left;
     }
 
-    @Test
-    void aNodeThatEndsBeforeTheMetadataNamesItLosesItsVoteAndGetsItAgain() throws Exception {
+    /** Makes C a voter that the metadata does not list, as in the middle of a join. */
+    private void joinWithoutRegistering() throws Exception {
         List<Voter> all = voters;
         voters = all.subList(0, 2);
         start(A);
@@ -150,12 +151,52 @@ class VoterChangeTest extends MetadataStores {
         voters = all;
         get(start(C));
         awaitVoters(A, A, B, C);
+    }
+
+    @Test
+    void aNodeThatEndsBeforeTheMetadataNamesItLosesItsVoteAndGetsItAgain() throws Exception {
+        joinWithoutRegistering();
 
         stop(C);
         awaitVoters(A, A, B);
 
         get(start(C));
         awaitVoters(A, A, B, C);
+    }
+
+    @Test
+    void aJoiningNodeThatStandsForElectionAfterLosingItsVoteJoinsAgain() throws Exception {
+        joinWithoutRegistering();
+
+        CodeInjectionForTesting.put(BEFORE_APPEND, (follower, leader, arguments) -> {
+            if (follower.toString().equals(C)) {
+                throw new IllegalStateException("held by the test");
+            }
+            return false;
+        });
+        await().until(() -> {
+            stores.get(C).transferRaftLeadership(new NodeName(A));
+            return !stores.get(A).voters().contains(new NodeName(C));
+        });
+        letAllThrough();
+
+        awaitVoters(A, A, B, C);
+        assertThat(get(stores.get(C).submit(vhost("joined")))).isEqualTo(Outcome.CREATED);
+    }
+
+    @Test
+    void aMemberThatWasRemovedInItsAbsenceStops() throws Exception {
+        startAll();
+        stop(C);
+        settings(C).files().writeJoinState(MemberState.JoinState.JOINED);
+        await().until(() -> get(stores.get(leader()).raft().removeVoter(RaftPeerId.valueOf(C))));
+
+        start(C);
+
+        await().until(() -> !faults.isEmpty());
+        stop(C);
+        assertThat(faults).allMatch(each -> each.startsWith(ExitReasons.REMOVED));
+        faults.clear();
     }
 
     @Test
