@@ -32,19 +32,25 @@ class LargePlanIT {
             try (Connection connection = cluster.connect(1)) {
                 Channel channel = connection.createChannel();
                 channel.confirmSelect();
-                channel.basicPublish("amq.direct", "0", null, new byte[1]);
-                channel.waitForConfirmsOrDie(60_000);
+                publishToFirstQueue(channel);
 
                 String renamed = write("new", 0);
-                assertThat(apply(cluster, renamed)).isEqualTo("Applied: 1000 created, 0 updated, 20999 removed.");
+                // The queue with the message stays, and so does its binding.
+                assertThat(apply(cluster, renamed)).isEqualTo("Applied: 1000 created, 0 updated, 20998 removed.");
 
                 assertThat(cluster.ctl(2, "plan", "--prune", KINDS, renamed).code())
                         .isZero();
-                assertThat(channel.messageCount("t0.0")).isOne();
+                publishToFirstQueue(channel);
+                assertThat(channel.messageCount("t0.0")).isEqualTo(2);
                 // Synchronisation is manual, so a mirror that was dropped would not be in sync again.
                 cluster.awaitInSync("t0.0", 1);
             }
         }
+    }
+
+    private static void publishToFirstQueue(Channel channel) throws Exception {
+        channel.basicPublish("amq.direct", "0", null, new byte[1]);
+        channel.waitForConfirmsOrDie(60_000);
     }
 
     /** Returns the last line of the output. */
