@@ -82,6 +82,15 @@ class VoterChangeTest extends MetadataStores {
         return false;
     }
 
+    private static void failAppendsTo(String name) {
+        CodeInjectionForTesting.put(BEFORE_APPEND, (follower, leader, arguments) -> {
+            if (follower.toString().equals(name)) {
+                throw new IllegalStateException("held by the test");
+            }
+            return false;
+        });
+    }
+
     private void stopBothWhenHeld() throws IOException {
         await().untilTrue(isReached);
         stop(A);
@@ -168,12 +177,7 @@ class VoterChangeTest extends MetadataStores {
     void aJoiningNodeThatStandsForElectionAfterLosingItsVoteJoinsAgain() throws Exception {
         joinWithoutRegistering();
 
-        CodeInjectionForTesting.put(BEFORE_APPEND, (follower, leader, arguments) -> {
-            if (follower.toString().equals(C)) {
-                throw new IllegalStateException("held by the test");
-            }
-            return false;
-        });
+        failAppendsTo(C);
         await().until(() -> {
             stores.get(C).transferRaftLeadership(new NodeName(A));
             return !stores.get(A).voters().contains(new NodeName(C));
@@ -193,8 +197,29 @@ class VoterChangeTest extends MetadataStores {
 
         start(C);
 
-        await().until(() -> !faults.isEmpty());
+        awaitExitAsRemoved(C);
+    }
+
+    @Test
+    void aRunningMemberThatMissesItsRemovalStops() throws Exception {
+        startAll();
         stop(C);
+        settings(C).files().writeJoinState(MemberState.JoinState.JOINED);
+        get(start(C));
+
+        failAppendsTo(C);
+        await().until(() -> {
+            stores.get(C).transferRaftLeadership(new NodeName(A));
+            String leader = leader();
+            return !leader.equals(C) && get(stores.get(leader).raft().removeVoter(RaftPeerId.valueOf(C)));
+        });
+
+        awaitExitAsRemoved(C);
+    }
+
+    private void awaitExitAsRemoved(String name) throws IOException {
+        await().until(() -> !faults.isEmpty());
+        stop(name);
         assertThat(faults).allMatch(each -> each.startsWith(ExitReasons.REMOVED));
         faults.clear();
     }
