@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +61,8 @@ public final class LinkServer implements AutoCloseable {
         Throwable cause = e instanceof CompletionException && e.getCause() != null ? e.getCause() : e;
         if (cause instanceof LinkException
                 || cause instanceof CodecException
-                || cause instanceof DefinitionsUnavailableException) {
+                || cause instanceof DefinitionsUnavailableException
+                || cause instanceof RejectedExecutionException) {
             return LinkResponse.encodeRefusal(String.valueOf(cause.getMessage()));
         }
         LOG.error("a replication request failed unexpectedly", cause);

@@ -2,6 +2,7 @@ package io.leveret.node.runtime;
 
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -9,7 +10,10 @@ import java.util.concurrent.TimeUnit;
 public final class WorkerPool implements Executor, AutoCloseable {
     private final ThreadPoolExecutor pool;
 
-    /** Tasks beyond {@code maxQueuedTasks} fail with a {@code RejectedExecutionException}. */
+    /**
+     * Tasks beyond {@code maxQueuedTasks}, and those after {@link #close}, fail with a
+     * {@link RejectedExecutionException} whose message can be shown to users.
+     */
     public WorkerPool(String name, int threadCount, int maxQueuedTasks) {
         pool = new ThreadPoolExecutor(
                 threadCount,
@@ -17,7 +21,14 @@ public final class WorkerPool implements Executor, AutoCloseable {
                 1,
                 TimeUnit.MINUTES,
                 new ArrayBlockingQueue<>(maxQueuedTasks),
-                new NamedThreadFactory(name));
+                new NamedThreadFactory(name),
+                (task, executor) -> {
+                    throw new RejectedExecutionException(
+                            executor.isShutdown()
+                                    ? "the node is stopping"
+                                    : "the thread pool '" + name + "' is at its limit of " + maxQueuedTasks
+                                            + " queued tasks");
+                });
         pool.allowCoreThreadTimeOut(true);
     }
 

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -227,7 +228,8 @@ final class MessageMove {
                                 finish(MoveView.DONE, SOURCE_DELETED);
                             } else if (error != null) {
                                 Throwable cause = Objects.requireNonNullElse(error.getCause(), error);
-                                if (!(cause instanceof QueueUnavailableException)) {
+                                if (!(cause instanceof QueueUnavailableException
+                                        || cause instanceof RejectedExecutionException)) {
                                     LOG.error("moving messages from queue {} failed", source.name(), cause);
                                 }
                                 finish(MoveView.FAILED, String.valueOf(cause.getMessage()));
