@@ -14,6 +14,9 @@ final class HostReplacement {
         NEW_MEMBER
     }
 
+    private static final String RETRY_ADVICE = "Check that the mirrors are in sync, and run this again";
+    private static final int MAX_REBALANCE_RETRIES = 2;
+
     private final Cluster cluster;
     private final Scene scene;
     private final int lost;
@@ -52,8 +55,22 @@ final class HostReplacement {
             await().untilAsserted(() -> ctl("what_if", "--lose", name));
         }
 
-        ctl("rebalance", "all");
+        rebalance(awaitHealthy);
         scene.says("rabbit" + lost + " is replaced");
+    }
+
+    /**
+     * Follows the command's advice if it could not make a move. Under load the new node may be evicted while it takes
+     * over its leaders, and its backoff can outlast a handover.
+     */
+    private void rebalance(Runnable awaitHealthy) throws Exception {
+        Cluster.Output output = cluster.ctl(survivor, "rebalance", "all");
+        for (int retry = 0; retry < MAX_REBALANCE_RETRIES && output.err().contains(RETRY_ADVICE); retry++) {
+            scene.says("repeat the rebalance: " + output.err().replace('\n', ' '));
+            awaitHealthy.run();
+            output = cluster.ctl(survivor, "rebalance", "all");
+        }
+        assertThat(output.code()).as("%s", output).isZero();
     }
 
     private String ctl(String... words) throws Exception {
