@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * Stops all nodes in each step of a change of voters. Ratis appends two lists: a joint one with the old and the new voters,
+ * Stops nodes in each step of a change of voters. Ratis appends two lists: a joint one with the old and the new voters,
  * and then the new one. With two nodes, each step needs both.
  */
 class VoterChangeTest extends MetadataStores {
@@ -120,6 +120,28 @@ class VoterChangeTest extends MetadataStores {
 
         awaitVoters(A, A, B);
         assertThat(stores.get(B).image().vhosts()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aThirdNodeJoinsAlthoughTheLeaderRestarts(Step step) throws Exception {
+        List<Voter> all = voters;
+        voters = all.subList(0, 2);
+        start(A);
+        get(start(B));
+        String restarting = leader();
+        voters = all;
+        holdAt(step);
+        CompletionStage<?> joined = start(C);
+        await().untilTrue(isReached);
+        stop(restarting);
+        letAllThrough();
+
+        get(start(restarting));
+
+        get(joined);
+        awaitVoters(A, A, B, C);
+        assertThat(get(stores.get(C).submit(vhost("joined")))).isEqualTo(Outcome.CREATED);
     }
 
     @ParameterizedTest
