@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the real plan against the checkout, and the selections that do not depend on changes. */
 class TestPlanTest {
@@ -100,6 +102,35 @@ class TestPlanTest {
             }
         }
         assertThat(violations).as("tests that need a row in test-plan.txt").isEmpty();
+    }
+
+    /** An omission is hidden as long as another selected test has the same prerequisite. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ':',
+            value = {
+                "prometheus: new ProblemProbe\\(|new Prometheus\\(|Promtool\\.",
+                "browser: new Operator\\(",
+                "slapd: Slapd\\.start",
+                "oidc: OidcProvider\\.start",
+                "release-: Release\\.(of|last)\\(.*\\.build\\("
+            })
+    void aSystemTestListsThePrerequisitesOfItsFixtures(String prerequisite, String usage) throws IOException {
+        Pattern pattern = Pattern.compile(usage);
+        List<String> users = new ArrayList<>();
+        for (String file : FILES) {
+            if (file.matches("system-tests/.*IT\\.java")
+                    && pattern.matcher(Files.readString(CHECKOUT.resolve(file))).find()) {
+                users.add(Path.of(file).getFileName().toString().replace(".java", ""));
+            }
+        }
+        assertThat(users)
+                .isNotEmpty()
+                .filteredOn(name -> FILE.rowsOfClass(name).stream()
+                        .flatMap(row -> row.prerequisites().stream())
+                        .noneMatch(listed -> listed.startsWith(prerequisite)))
+                .as("tests whose rows in test-plan.txt lack %s", prerequisite)
+                .isEmpty();
     }
 
     @Test
