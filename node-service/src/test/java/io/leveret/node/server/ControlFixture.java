@@ -177,20 +177,24 @@ public final class ControlFixture implements AutoCloseable, NodeControl {
 
     /** Makes a task of the queue fail. It stays out of service for an hour. */
     public void breakQueue(QueueName queue) {
-        long incarnation =
-                Objects.requireNonNull(store.cluster().placement(queue)).incarnation();
-        LocalReplica replica = await().until(() -> replicas.replica(incarnation), Objects::nonNull);
-        replica.executor().execute(() -> {
+        replica(queue).executor().execute(() -> {
             throw new IllegalStateException("broken by the test");
         });
     }
 
-    /** The clients of the node, which alarms block. */
+    /** Returns the queue's replica, after waiting for the node to create it. */
+    public LocalReplica replica(QueueName queue) {
+        long incarnation =
+                Objects.requireNonNull(store.cluster().placement(queue)).incarnation();
+        return await().until(() -> replicas.replica(incarnation), Objects::nonNull);
+    }
+
     /** Whether a publisher or subscription still holds state for a queue. */
     boolean hasQueueClients() {
         return queues.usesQueuesLedBy(Set.of(store.localNode()));
     }
 
+    /** The clients of the node, which alarms block. */
     public ConnectionRegistry connections() {
         return amqp.connections();
     }
