@@ -1,6 +1,6 @@
 #!/bin/sh
 # Runs three nodes of RabbitMQ until it is ended, with the names and ports of benchmarks/cluster.sh. PREFIX is a conda
-# environment with rabbitmq-server. SIGUSR1 starts the last node again.
+# environment with rabbitmq-server. SIGUSR1 starts the last node again. The errors in the nodes' logs are printed at the end.
 set -eu
 port=${1:?usage: benchmarks/rabbitmq.sh PORT PREFIX}
 prefix=${2:?usage: benchmarks/rabbitmq.sh PORT PREFIX}
@@ -8,7 +8,7 @@ data=$(mktemp -d)
 export PATH="$prefix/bin:$PATH" HOME="$data" ERL_EPMD_PORT=$((port + 11000)) ERL_EPMD_ADDRESS=127.0.0.1
 epmd &
 epmd=$!
-trap 'kill -9 $(grep -h . "$data"/*.pid) $epmd || true; wait; rm -rf "$data"' EXIT
+trap 'kill -9 $(grep -h . "$data"/*.pid) $epmd || true; wait; grep -hF "[error]" "$data"/*/*.log || true; rm -rf "$data"' EXIT
 trap exit INT TERM
 
 (umask 377 && od -An -N16 -tx1 /dev/urandom | tr -d ' \n' >"$data/.erlang.cookie")
