@@ -78,7 +78,8 @@ def declared(cluster: Cluster, topology: Topology) -> Iterator[list[str]]:
     finally:
         with cluster.channel() as channel:
             channel.exchange_delete(EXCHANGE)
-        cluster.delete_many(queues)
+            for queue in queues:  # RabbitMQ 4.2.5 can fail the next declaration after concurrent deletions
+                channel.queue_delete(queue)
 
 
 def run(cluster: Cluster, generator: Generator, topology: Topology, workload: Workload) -> Outcome:
