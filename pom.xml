@@ -10,7 +10,7 @@
   </parent>
   <groupId>io.leveret</groupId>
   <artifactId>leveret</artifactId>
-  <version>1.4.0-SNAPSHOT</version>
+  <version>1.4.0</version>
   <packaging>pom</packaging>
   <name>Leveret</name>
   <description>An AMQP 0-9-1 broker cluster with mirrored queues.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.leveret</groupId>
     <artifactId>leveret</artifactId>
-    <version>1.4.0-SNAPSHOT</version>
+    <version>1.4.0</version>
   </parent>
   <artifactId>leveret-junit</artifactId>
   <description>A JUnit extension that runs a cluster for a test: docs/install/junit.md.</description>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.leveret</groupId>
     <artifactId>leveret</artifactId>
-    <version>1.4.0-SNAPSHOT</version>
+    <version>1.4.0</version>
   </parent>
   <artifactId>test-support</artifactId>
   <description>What the tests of all modules share: the test plan, seeds, ports and the check of ERROR lines.</description>

@@ -20,7 +20,7 @@
     <dependency>
       <groupId>io.leveret</groupId>
       <artifactId>leveret-junit</artifactId>
-      <version>1.4.0-SNAPSHOT</version>
+      <version>1.4.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
