@@ -58,14 +58,16 @@ class HazelcastMembershipTest {
         return new MembershipSettings(self, "127.0.0.1", port, seeds, cluster);
     }
 
-    private HazelcastMembership start(MembershipSettings settings) {
-        HazelcastMembership membership = begin(settings);
+    private HazelcastMembership start(MembershipSettings settings, MembershipListener... listeners) {
+        HazelcastMembership membership = begin(settings, listeners);
         await().until(() -> !membership.members().isEmpty());
         return membership;
     }
 
-    private HazelcastMembership begin(MembershipSettings settings) {
+    private HazelcastMembership begin(MembershipSettings settings, MembershipListener... listeners) {
         HazelcastMembership membership = new HazelcastMembership(settings);
+        // The list changes before listeners are notified, so one added after the start might get the first event.
+        List.of(listeners).forEach(membership::addListener);
         membership.start((what, cause) -> faults.add(what));
         open.add(membership);
         return membership;
@@ -78,9 +80,8 @@ class HazelcastMembershipTest {
     @Test
     void membersNoticeEachOtherComeAndGo() {
         List<Integer> ports = FreePorts.choose(3);
-        HazelcastMembership a = start(settings("a", 1, ports.get(0), ports, "secret"));
         List<String> events = new CopyOnWriteArrayList<>();
-        a.addListener(new MembershipListener() {
+        HazelcastMembership a = start(settings("a", 1, ports.get(0), ports, "secret"), new MembershipListener() {
             @Override
             public void onMemberAdded(Member member) {
                 events.add("+" + member.node() + " " + member.boot() + " " + member.addresses());
@@ -93,18 +94,19 @@ class HazelcastMembershipTest {
         });
         HazelcastMembership b = start(settings("b", 7, ports.get(1), ports, "secret"));
         String address = "{link=127.0.0.1:" + ports.get(1) + "}";
-        await().until(() -> events.equals(List.of("+b 7 " + address)));
+        await().untilAsserted(() ->
+                assertThat(events).containsExactly("+a 1 {link=127.0.0.1:" + ports.get(0) + "}", "+b 7 " + address));
         assertThat(b.members().keySet()).extracting(NodeName::value).containsExactly("a", "b");
 
         // A closed connection is noticed long before net_ticktime has passed.
         long start = System.nanoTime();
         b.close();
-        await().until(() -> events.contains("-b 7"));
+        await().untilAsserted(() -> assertThat(events).contains("-b 7"));
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(TICK_SECONDS / 2));
         assertThat(a.members().keySet()).extracting(NodeName::value).containsExactly("a");
 
         start(settings("b", 8, ports.get(1), ports, "secret"));
-        await().until(() -> events.contains("+b 8 " + address));
+        await().untilAsserted(() -> assertThat(events).contains("+b 8 " + address));
 
         // A member with another secret forms a cluster of its own.
         HazelcastMembership stranger = start(settings("x", 1, ports.get(2), ports, "other"));
